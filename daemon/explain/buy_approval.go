@@ -22,6 +22,15 @@ const (
 		"AI client sends a new proposal."
 )
 
+// NoSuchBuy explains in a clause why no buy can be approved or denied under an ID. It omits the ID of
+// another waiting buy, so that nobody approves a buy that they have not seen.
+func NoSuchBuy(id string, anotherWaits bool) string {
+	if anotherWaits {
+		return fmt.Sprintf("no buy with the ID %q is waiting, but the status shows one with another ID", id)
+	}
+	return "no buy is waiting for approval"
+}
+
 // Question asks for the approval of a buy, as in "Buy 224 USD of XRP?". Its arguments are decimals.
 func (u Units) Question(quantity, price string) string {
 	qty, qtyErr := fixed.Parse(quantity)

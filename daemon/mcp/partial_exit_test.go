@@ -53,9 +53,9 @@ func TestMisplacedTermIsRefused(t *testing.T) {
 		`"want": "keep", "hold": 0.5, "below": 9`:      "below: expected only with want long",
 		`"want": "keep"`:                               "keep needs hold",
 		`"want": "long", "valid": "1h"`:                "valid: expected only together with below",
-		`"want": "long", "below": 9, "valid": "169h"`:  "from 1s to 168h",
-		`"want": "long", "below": 9, "valid": "7d1s"`:  "from 1s to 168h",
-		`"want": "long", "below": 9, "valid": "today"`: "from 1s to 168h",
+		`"want": "long", "below": 9, "valid": "169h"`:  "at most 7d, found a longer",
+		`"want": "long", "below": 9, "valid": "7d1s"`:  "at most 7d, found a longer",
+		`"want": "long", "below": 9, "valid": "today"`: "s, m, h or d, from 1s to 7d",
 		`"want": "long", "below": 9, "stop": 9`:        "stop: expected a price under below",
 		`"want": "long", "below": 9, "target": 9`:      "target: expected a price over below",
 	} {

@@ -34,7 +34,8 @@ var signalKeys = []string{"want", "size", "amount", "below", "valid", "hold", "s
 // The default outlasts a daily candle, so that an agent with daily ticks compares the price again.
 const (
 	DefaultValid = 48 * time.Hour
-	MaxValid     = 7 * 24 * time.Hour
+	MaxValid     = maxValidDays * 24 * time.Hour
+	maxValidDays = 7
 )
 
 // errWant is the error for a signal without a valid target position.
@@ -137,9 +138,11 @@ func (s signal) setEntry(p *core.Proposal) (err error) {
 	switch {
 	case p.Below == 0:
 		return errors.New("valid: expected only together with below, the price to wait for")
-	case valid < time.Second || valid > MaxValid:
-		return fmt.Errorf("valid: expected a duration from 1s to %dh, such as 12h or 3d, found something else",
-			MaxValid/time.Hour)
+	case valid > MaxValid:
+		return fmt.Errorf("valid: expected at most %dd, found a longer duration", maxValidDays)
+	case valid < time.Second:
+		return fmt.Errorf("valid: expected a number with the unit s, m, h or d, from 1s to %dd, such as 12h or 3d",
+			maxValidDays)
 	case p.Stop >= p.Below:
 		return errors.New("stop: expected a price under below, because the long ends if the price falls to its stop")
 	case p.Target > 0 && p.Target <= p.Below:

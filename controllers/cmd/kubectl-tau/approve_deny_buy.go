@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -40,8 +41,7 @@ func answerCommand(p *plugin, a buyAnswer) *cobra.Command {
 		Use: a.verb + " NAME ID", Short: a.short, Long: a.long, ValidArgsFunction: p.names,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 2 {
-				return fmt.Errorf("expected the agent's name and the ID that kubectl tau status NAME shows, found %q",
-					args)
+				return errors.New("expected the agent's name and the ID that kubectl tau status NAME shows")
 			}
 			return nil
 		},
@@ -75,8 +75,8 @@ func (p *plugin) answer(ctx context.Context, a buyAnswer, name, id string, patie
 	request, _ := p.approvals(ctx, td)
 	switch request = request.At(time.Now()); {
 	case request == nil || request.ID != id:
-		return response{}, fmt.Errorf("nothing was %s, because no buy waits as %q. It has lapsed or was used, "+
-			"or the ID is wrong. See kubectl tau status %s", a.participle, id, name)
+		return response{}, fmt.Errorf("nothing was %s, because %s. See kubectl tau status %s",
+			a.participle, explain.NoSuchBuy(id, request != nil), name)
 	case request.Approved && a == approval:
 		return response{Done: true, Text: status.Request(explain.UnitsOf(string(td.Spec.Market)), request)}, nil
 	}

@@ -44,7 +44,7 @@ func answerCommand(answer func(id string) requests.Request) *cobra.Command {
 	c := &cobra.Command{
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 || args[0] == "" {
-				return fmt.Errorf("expected the ID that taud status shows for the waiting buy, found %q", args)
+				return errors.New("expected the ID that taud status shows for the waiting buy, as the only argument")
 			}
 			return nil
 		},
@@ -94,6 +94,7 @@ func (f *requestFlags) requester(ctx context.Context, id string) (*state.Agent, 
 		return nil, errNobodyAsks
 	}
 	var unknown error
+	anotherWaits := false
 	for _, a := range state.Filter(agents, (*state.Agent).Running) {
 		var s report.Status
 		body, err := cli.AskStatus(ctx, a, f.Machine.Listen)
@@ -103,16 +104,17 @@ func (f *requestFlags) requester(ctx context.Context, id string) (*state.Agent, 
 		if err != nil {
 			unknown = errors.Join(unknown, fmt.Errorf("if it is for %s, add --agent %s: %w", a.Name, a.Path(), err))
 		}
-		if r := s.Report; r != nil && r.BuyRequest != nil && r.BuyRequest.ID == id {
-			return a, nil
+		if r := s.Report; r != nil && r.BuyRequest != nil {
+			if r.BuyRequest.ID == id {
+				return a, nil
+			}
+			anotherWaits = true
 		}
 	}
 	if unknown != nil {
 		return nil, fmt.Errorf("nothing was done, because request %q was not found\n%w", id, unknown)
 	}
-	return nil, cli.CheckError{Err: fmt.Errorf("nothing was done, because no buy waits as %q. "+
-		"It has lapsed or was used, "+
-		"or the ID is wrong. See taud status", id)}
+	return nil, cli.CheckError{Err: errors.New("nothing was done, because " + explain.NoSuchBuy(id, anotherWaits))}
 }
 
 // localUser returns the default name under which the ledger records this user. Nothing verifies it.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -61,7 +62,14 @@ func TestDurationsTakeDays(t *testing.T) {
 }
 
 func TestAdviceRepeatsTheFlagsThatFindTheAgent(t *testing.T) {
-	file := folder(t) + "/agent.yaml"
+	dir := folder(t)
+	file := dir + "/agent.yaml"
+	if _, _, got := command(t, "status", "-f", file); strings.Contains(got, "taud why") {
+		t.Errorf("want no taud why without a ledger, got %q", got)
+	}
+	if err := os.MkdirAll(ledgerOf(t, dir), 0o700); err != nil {
+		t.Fatal(err)
+	}
 	_, _, got := command(t, "status", "-f", file, "--agent", "test")
 	for _, want := range []string{"taud run --config " + file + ",", "taud why --agent test --config " + file} {
 		if !strings.Contains(got, want) {

@@ -67,9 +67,11 @@ func TestMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 		"run -config a.yaml":    "unknown flag -config; did you mean --config?",
 		"run --xyzzy":           "unknown flag --xyzzy; taud run --help lists the flags",
 		"why live.yaml":         `unexpected argument "live.yaml"; did you mean taud why --config live.yaml?`,
+		"why ./ledger":          `unexpected argument "./ledger"; write --ledger ./ledger if`,
 		"flatten eth":           `unexpected argument "eth"; to name an agent, write --agent eth`,
 		"spec check": "an argument is missing; usage: taud spec check FILE...; for example: " +
 			"taud spec check kernel.tau",
+		"init --markets OP/USD ETH/USD": "expected a folder, found the market ETH/USD; separate markets with a comma",
 		"backtest -c FILE":              "missing --data; run taud download in this folder first",
 		"backtest --data":               "--data needs a value: files of candles",
 		"backtest --from 2010":          `--from: expected a date such as 2025-01-31, found "2010"`,

@@ -77,7 +77,8 @@ func answerRecord(id string, request command.Request) core.Approval {
 func (k *Handler) takeApproval(ms int64, request command.Request) error {
 	open := k.State.RequestAt(ms)
 	if open == nil || open.ID != request.Approve {
-		k.reply(request, command.Response{Text: "nothing was approved, because " + k.refusal(request.Approve)})
+		why := k.refusal(request.Approve, open != nil)
+		k.reply(request, command.Response{Text: "nothing was approved, because " + why})
 		return nil
 	}
 	k.approvals = append(k.approvals, request)
@@ -94,7 +95,8 @@ func (k *Handler) takeApproval(ms int64, request command.Request) error {
 // also applies to a buy that is approved but not yet submitted.
 func (k *Handler) takeDenial(ms int64, request command.Request) error {
 	if open := k.State.RequestAt(ms); open == nil || open.ID != request.Deny {
-		k.reply(request, command.Response{Text: "nothing was denied, because " + k.refusal(request.Deny)})
+		why := k.refusal(request.Deny, open != nil)
+		k.reply(request, command.Response{Text: "nothing was denied, because " + why})
 		return nil
 	}
 	logging.Narrated(k.Log).Info("a buy is denied", "id", request.Deny, "claimedBy", request.By)
@@ -109,11 +111,11 @@ func (k *Handler) takeDenial(ms int64, request command.Request) error {
 }
 
 // refusal explains why nothing can be approved or denied under an ID.
-func (k *Handler) refusal(id string) string {
+func (k *Handler) refusal(id string, anotherWaits bool) string {
 	if !k.Params.Approval.Required() {
 		return "the agent runs without risk.approval, so its buys do not wait"
 	}
-	return fmt.Sprintf("no buy waits as %q. It has lapsed or was used, or the ID is wrong", id)
+	return explain.NoSuchBuy(id, anotherWaits)
 }
 
 // confirmApprovals responds to the approvals that this tick has taken. t is nil if a halt came

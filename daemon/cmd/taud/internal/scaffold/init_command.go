@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -43,7 +44,7 @@ func Command() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "init [FOLDER]",
 		Short: "Write a manifest that is ready to run, and a strategy in Python",
-		Args:  cobra.MaximumNArgs(1),
+		Args:  cobra.MatchAll(rejectMarketAsFolder, cobra.MaximumNArgs(1)),
 		RunE: func(c *cobra.Command, args []string) error {
 			dir := filepath.Join(append(args, ".")...)
 			if err := flags.parse(c); err != nil {
@@ -102,6 +103,18 @@ func Command() *cobra.Command {
 	}
 	c.MarkFlagsMutuallyExclusive("from", "freqtrade", "mcp")
 	return c
+}
+
+// rejectMarketAsFolder catches markets that are separated by a space. The second market would
+// otherwise become the folder, and never be traded.
+func rejectMarketAsFolder(_ *cobra.Command, args []string) error {
+	for _, arg := range args {
+		if first, _, _ := strings.Cut(arg, ","); marketName.MatchString(first) {
+			return fmt.Errorf("expected a folder, found the market %s; separate markets with a comma and no space, "+
+				"as in --markets BTC/USD,ETH/USD", first)
+		}
+	}
+	return nil
 }
 
 // printNextStep prints what a new manifest puts at stake, and the command to run next.
