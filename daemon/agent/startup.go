@@ -444,7 +444,7 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 func (d *daemon) logSwitch(source, why string) {
 	switch wasDown := d.server.NoteStream(source, why == ""); {
 	case why != "":
-		d.log.Info("a price source is polled until its stream is live", "source", source, "reason", why)
+		d.log.Info("a price stream is down, so its source is polled instead", "source", source, "reason", why)
 	case wasDown: // A stream that works from the start needs no line.
 		d.log.Info("a price source is streaming", "source", source)
 	}

@@ -75,7 +75,7 @@ func (d *daemon) publishAddresses() {
 	own := &d.stateFolder.agent.Daemon
 	warnIfMoved := func(what, before, now string) {
 		if before != "" && before != now {
-			logging.Warn(d.log, fmt.Sprintf("the %s has moved from %s to %s; update what points to it",
+			logging.Warn(d.log, fmt.Sprintf("the %s has moved from %s to %s; update bookmarks and clients",
 				what, before, now))
 		}
 	}

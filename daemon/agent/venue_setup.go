@@ -69,8 +69,8 @@ func (d *daemon) newVenue(c *config.Config, s *core.State) (venue.Venue, error) 
 				d.log.Error(err, "saving a response of the exchange failed")
 				return
 			}
-			logging.Warn(d.log, "the exchange gave no clear result; for a bug report, "+
-				"its response, which may show your balances and orders, is in "+
+			logging.Warn(d.log, "the exchange gave no clear result for a request. Its response may show your "+
+				"balances and orders, and is saved for a bug report in "+
 				filepath.Join(c.Paths.StateDir, transcript.UnreadFile))
 		})
 		v.Record(unread)

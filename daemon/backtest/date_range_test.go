@@ -68,7 +68,7 @@ func TestBuyAndHoldHasItsOwnSharpeRatioAndDrawdown(t *testing.T) {
 	text := printed(t, s)
 	for _, want := range []string{
 		"market +21.00 % (holding the same quantity as one buy: +2.10 %, or +21.00)",
-		"at most 0.00; holding 1.09 %)", "do not vary; holding 7.18)",
+		"at most 0.00; buy and hold 1.09 %)", "do not vary; buy and hold 7.18)",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("want %q, got %s", want, text)

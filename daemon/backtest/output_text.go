@@ -206,13 +206,13 @@ func (s *Summary) keyFigures() []figure {
 		perYear = fmt.Sprintf("%.0f returns a year", *st.PeriodsPerYear)
 	}
 	sharpe := figureOf("Sharpe", st.Sharpe, plain, perYear, s.whyNotAnnual("daily returns do not vary"))
-	sharpe.Detail += "; holding " + plain(s.BuyAndHold.Sharpe)
+	sharpe.Detail += "; buy and hold " + plain(s.BuyAndHold.Sharpe)
 	return []figure{
 		{"return", change(st.Return), fmt.Sprintf("equity %s to %s", s.money(s.EquityStart), s.money(s.EquityEnd)),
 			tone(st.Return)},
 		s.benchmark(),
 		{Name: "max drawdown", Value: percent(s.MaxDrawdownBps),
-			Detail: "at most " + s.money(s.MaxDrawdown) + "; holding " + fall(s.BuyAndHold.MaxDrawdown)},
+			Detail: "at most " + s.money(s.MaxDrawdown) + "; buy and hold " + fall(s.BuyAndHold.MaxDrawdown)},
 		sharpe,
 		figureOf("win rate", st.WinRate, rate, fmt.Sprintf("%d of %d trades", s.Won, len(s.Trades)), noTrade),
 	}

@@ -71,7 +71,7 @@ var remedies = map[reason.Code]struct {
 	reason.FailureEcho:         {Limit, "it ends by itself"},
 	reason.OutsideTradingHours: {Limit, "buying resumes with the trading hours"},
 	reason.LeaseAtRisk:         {Limit, "check the daemon's access to the API server"},
-	reason.Reconciling:         {Limit, "it ends when the venue responds"},
+	reason.Reconciling:         {Limit, "the check ends once the exchange lists its orders"},
 	reason.RiskLimit:           {Limit, "review the limit and what breached it"},
 	reason.ReduceOnly:          {Limit, "buying resumes once the operator has applied the change"},
 	reason.NotArchived:         {Limit, "check the store and the archive's Secret"},

@@ -17,7 +17,7 @@ var reasons = map[reason.Code]string{
 	reason.OutsideTradingHours: "it is {hours}",
 	reason.Flatten:             "flatten",
 	reason.LeaseAtRisk:         "the daemon is late in renewing its Lease, the Kubernetes lock that lets it trade",
-	reason.Reconciling:         "the venue has yet to report on orders that the ledger may lack ({orders})",
+	reason.Reconciling:         "the agent is checking the exchange for unrecorded orders ({orders})",
 	reason.Cooldown:            "the cooldown after the last sale has {cooldown} left",
 	reason.RiskLimit:           "{risk}",
 	reason.ReduceOnly:          "a change to the agent is not in force yet",
@@ -158,7 +158,7 @@ type wording struct {
 // anomalies holds the wording of every anomaly code. A meaning completes "because ...".
 var anomalies = map[core.Code]wording{
 	core.OracleStale: {
-		"{count} of {total} price sources are fresh and agree, and it takes {threshold}",
+		"{count} of {total} price sources are fresh and agree, but the agent needs {threshold}",
 		"too few price sources agreed",
 	},
 	core.PriceMove: {

@@ -372,7 +372,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	g := request(r, data, command.Request{Control: controlcmd.Flatten})
 	r.Tick(1)
 	if a := answered(r, g); !a.Done || !strings.HasPrefix(a.Text, "closed its position of 1") ||
-		!strings.Contains(a.Text, "nothing is bought until resume") {
+		!strings.Contains(a.Text, "nothing is bought until you resume") {
 		t.Fatalf("expected the request to be carried out, found %+v", a)
 	}
 	idle := func(when string) {

@@ -200,9 +200,10 @@ func (k *Handler) confirmFlatten() {
 			r.Text = k.position() + " is not sold yet" + goesOn
 		default:
 			r.Done = true
-			r.Text = "nothing is held, and nothing is bought until resume"
+			r.Text = "nothing is held, and nothing is bought until you resume"
 			if r.held > 0 && k.State.Cash > r.cash { // a write-off brings no cash
-				r.Text = fmt.Sprintf("closed its position of %s, and the trade's PnL is %s. Apart from any dust, %s",
+				r.Text = fmt.Sprintf("closed its position of %s, and the trade's PnL is %s. "+
+					"Apart from any remainder too small to sell, %s",
 					k.units.Quantity(r.held.String()), k.units.PnL(k.State.TradePnL.String()), r.Text)
 			}
 		}

@@ -85,7 +85,7 @@ func (k *Handler) takeKeepCoins(ms int64, request command.Request) (waits bool, 
 func describeKept(left string) string {
 	if left != "" {
 		return "Cancel order " + left + " on the previous account, where it can still sell. " +
-			"Nothing is bought until resume"
+			"Nothing is bought until you resume"
 	}
-	return "The coins are yours, and have no stop. Nothing is bought until resume"
+	return "The coins are yours, and have no stop. Nothing is bought until you resume"
 }
