@@ -94,7 +94,8 @@ func (v *Venue) tryKey(ctx context.Context, digest string, orders []string) {
 		k.err = err
 		k.absent = nil
 	case !errors.Is(k.err, errAnotherAccount):
-		k.err = fmt.Errorf("the API key has changed, and its account is not known yet: %w", err)
+		// The key need not have changed, because the ledger may not name the trade's key.
+		k.err = fmt.Errorf("the exchange has not confirmed yet that this account has the agent's orders: %w", err)
 	}
 	k.triedAt = v.now()
 }

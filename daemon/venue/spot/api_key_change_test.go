@@ -134,3 +134,14 @@ func TestAnotherAccountGetsNoRequestButTheCheck(t *testing.T) {
 		t.Errorf("want only the check, got the calls %q", got)
 	}
 }
+
+func TestFailedKeyCheckClaimsNoChange(t *testing.T) {
+	k := newKeyed(t)
+	k.failsFor = "stop"
+	k.venue.CheckKeys(venue.KeyCheck{
+		Current: func() string { return k.key },
+		Orders:  func() []string { return k.trade },
+	})
+	k.equal("the error", "the exchange has not confirmed yet that this account has the agent's orders: no room",
+		k.venue.Account(t.Context()).Err)
+}
