@@ -51,6 +51,8 @@ type driver struct {
 	preparedAt  time.Time           // of the reads before a swap; zero once an order has followed
 	pausedAt    time.Time           // of the last refusal for a pause: see trading_pause.go
 	priced      pricedOrder
+
+	stopOnHoldAt time.Time // when confirmStopDelisted last found the coins locked
 }
 
 // New reads the credentials and makes no request. It fails if a credential is unreadable or

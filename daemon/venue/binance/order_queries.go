@@ -40,10 +40,16 @@ func (d *driver) Find(ctx context.Context, l spot.Lookup) (*spot.OrderReport, *s
 	case hasCode(err, codeNoSuchOrder) && !l.Missing:
 		r, err := d.search(ctx, l)
 		return r, translate(err)
-	case hasCode(err, codeUnknownSymbol) && l.Trigger > 0 && d.holdsUnexplained(ctx, l.Qty-l.Booked.Qty, nil):
-		// A delisting frees the coins. If the stop were given up before that, they would count as missing.
-		return nil, &spot.Error{Text: errStopOnHold.Error()}
-	case hasCode(err, codeNoSuchOrder), hasCode(err, codeUnknownSymbol):
+	case hasCode(err, codeUnknownSymbol) && l.Trigger > 0:
+		if err := d.confirmStopDelisted(ctx, l.Order); err != nil {
+			return nil, &spot.Error{Text: err.Error()}
+		}
+		return nil, nil
+	case hasCode(err, codeUnknownSymbol) && l.Expires == 0:
+		// Every start after a crash looks for a fallback exit, which was almost never submitted. Waiting
+		// for its status would block the write-off after a delisting.
+		return nil, nil
+	case hasCode(err, codeNoSuchOrder):
 		return nil, nil
 	case hasCode(err, codeArchived):
 		qty := spot.Amount(l.Qty.String())
@@ -104,9 +110,37 @@ func (d *driver) holdsUnexplained(ctx context.Context, qty fixed.Value, open []*
 		return false
 	}
 	all, err := d.orders(ctx, d.api.NewListOpenOrdersService().Do) // it has a weight of 80
-	return err == nil && !slices.ContainsFunc(all, func(x *sdk.Order) bool {
-		return x.Symbol != d.config.Pair && strings.Contains(x.Symbol, d.base)
-	})
+	return err == nil && !slices.ContainsFunc(all, d.mayLockCoinsElsewhere)
+}
+
+// mayLockCoinsElsewhere reports whether x is an order in another market of our base asset.
+func (d *driver) mayLockCoinsElsewhere(x *sdk.Order) bool {
+	return x.Symbol != d.config.Pair && strings.Contains(x.Symbol, d.base)
+}
+
+// confirmStopDelisted returns nil if a stop whose symbol the exchange denies is known to be open no
+// longer. A delisting cancels the stop and frees its coins, but the denial alone proves nothing. A stop
+// that was given up while it is open would lock the coins against every sell.
+func (d *driver) confirmStopDelisted(ctx context.Context, stop venue.Order) error {
+	if d.within(d.stopOnHoldAt, stopQueryPause) { // an exit's retries would use up the request weight
+		return errStopOnHold
+	}
+	a, err := d.read(ctx)
+	if err != nil || a.Held == 0 {
+		return err
+	}
+	all, err := d.orders(ctx, d.api.NewListOpenOrdersService().Do)
+	if err != nil {
+		return err
+	}
+	listed := slices.ContainsFunc(all, func(x *sdk.Order) bool { return idOf(x) == stop.ID })
+	// A new process can't learn the lot step, but rounding down to any step leaves more than half.
+	locksEnough := a.Held > (stop.Qty-stop.Booked.Qty)/2
+	if listed || locksEnough && !slices.ContainsFunc(all, d.mayLockCoinsElsewhere) {
+		d.stopOnHoldAt = d.now()
+		return errStopOnHold
+	}
+	return nil
 }
 
 // HasOrder implements venue.OrderFinder.

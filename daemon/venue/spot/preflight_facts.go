@@ -55,6 +55,9 @@ func (v *Venue) ValidateSell(ctx context.Context, sell venue.Order) venue.Fact[s
 	sell.ID = validationID
 	sell.Qty = max(sell.Qty, m.Lot.Step)
 	f := v.validate(ctx, sell)
+	if f != nil && f.Unlisted { // It shows nothing about the key's permissions.
+		return venue.Failed[string](f)
+	}
 	if f != nil && slices.Contains([]Kind{NoFunds, OutOfBounds, BadPrice}, f.Kind) {
 		return venue.Known("")
 	}
