@@ -9,14 +9,16 @@ import (
 type Written struct {
 	// Quorum is true if oracle.minQuorum is set, and Candles if strategy.candles is.
 	Quorum, Candles bool
-	// Venue is the exchange in spec.venue, also on paper. It is "" if that can't be a price source.
+	// Venue is the exchange in spec.venue, also on paper. It may be BinanceUS, and is "" for none.
 	Venue v1alpha1.Exchange
 }
 
 func newWritten(s *v1alpha1.TauDaemonSpec) Written {
 	w := Written{Quorum: s.Oracle.MinQuorum != nil, Candles: agentspec.Strategy(s).Candles != ""}
 	switch account := s.Venue.Exchange(); {
-	case account == nil || account.US:
+	case account == nil:
+	case account.US:
+		w.Venue = BinanceUS
 	case s.Venue.Kraken != nil:
 		w.Venue = v1alpha1.ExchangeKraken
 	default:

@@ -268,6 +268,9 @@ func newSource(s *v1alpha1.OracleSource, m *Machine) Source {
 	return out
 }
 
+// BinanceUS has a Ticker, but can't be an entry of oracle.exchanges.
+const BinanceUS v1alpha1.Exchange = "Binance.US"
+
 // Ticker returns the HTTP source for an exchange's best bid and ask in a market. docs/reference/oracles.md
 // explains each one.
 func Ticker(exchange v1alpha1.Exchange, market v1alpha1.Market) *HTTPSource {
@@ -279,6 +282,9 @@ func Ticker(exchange v1alpha1.Exchange, market v1alpha1.Market) *HTTPSource {
 			Bid: "$.bidPrice",
 			Ask: "$.askPrice",
 		}
+	case BinanceUS:
+		return &HTTPSource{URL: "https://api.binance.us/api/v3/ticker/bookTicker?symbol=" + base + quote,
+			Bid: "$.bidPrice", Ask: "$.askPrice"}
 	case v1alpha1.ExchangeBitstamp:
 		return &HTTPSource{URL: "https://www.bitstamp.net/api/v2/ticker/" + strings.ToLower(base+quote) + "/",
 			Bid: "$.bid", Ask: "$.ask", Time: "$.timestamp"}

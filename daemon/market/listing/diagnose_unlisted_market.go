@@ -81,8 +81,7 @@ func Diagnose(ctx context.Context, exchanges Exchanges, c *config.Config) Findin
 		f.WrongMarket = true
 		f.Advice = fmt.Sprintf("Orders go to %s, so set spec.market to a market that it lists.", c.Written.Venue)
 	case len(s.unknown) > 0:
-		f.Advice = fmt.Sprintf("Which sources to use instead is not known yet, because there is no price from %s. "+
-			"Check the network and the exchange's status page.", inWords(s.unknown))
+		f.Advice = s.noAdviceYet()
 	default:
 		f.Advice, f.WrongMarket = s.advise(ctx, left, f.Blocks())
 	}

@@ -53,6 +53,9 @@ func TestDiagnose(t *testing.T) {
 
 		onlyKraken = "Coinbase and Bitstamp do not list KAS/EUR. Set `exchanges: [Kraken]` in spec.oracle."
 		noCoinbase = "Coinbase does not list KAS/EUR. "
+		none       = "Coinbase, Kraken and Bitstamp do not list KAS/EUR. "
+		check      = " Check the network, the exchange's status page, and that it serves your country."
+		us         = "venue: {binance: {environment: US, secretRef: {name: binance}}}"
 	)
 	for name, c := range map[string]struct {
 		spec      string
@@ -83,7 +86,17 @@ func TestDiagnose(t *testing.T) {
 		"outages": {"", exchanges{"Kraken": "lists", "Coinbase": "denies all", "Bitstamp": "down"}, false, ""},
 		"an outage beside an unlisted source": {"", exchanges{"Kraken": "lists", "Bitstamp": "down"}, true,
 			noCoinbase + "Which sources to use instead is not known yet, because there is no price from " +
-				"Bitstamp (down). Check the network and the exchange's status page."},
+				"Bitstamp (down)." + check},
+		"no answer from the last exchange": {"", exchanges{"Binance": "down"}, true,
+			none + "Which sources to use instead is not known yet, because there is no price from " +
+				"Binance (down)." + check},
+		"Binance is no source in the USA": {us, exchanges{"Binance": "lists"}, true,
+			"Coinbase, Kraken, Bitstamp and Binance.US do not list KAS/EUR. Check the spelling of spec.market."},
+		"only Binance.US": {us, exchanges{"Binance": "down", "Binance.US": "lists"}, true,
+			none + "Binance.US lists it, so replace the exchanges in spec.oracle with `sources: [{name: binance-us, " +
+				"http: {url: 'https://api.binance.us/api/v3/ticker/bookTicker?symbol=KASEUR', " +
+				"bid: $.bidPrice, ask: $.askPrice}}]`." + one +
+				" The strategy's bars are then made from that source, with no history for a warm-up or a backtest."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			found := listing.Diagnose(t.Context(), c.exchanges, configtest.New(t, config.Machine{}, base, c.spec))

@@ -52,7 +52,7 @@ func ask(ctx context.Context, all Exchanges, at v1alpha1.Exchange, market v1alph
 		return err
 	}
 	bitcoin := v1alpha1.Market("BTC/USD")
-	if at == v1alpha1.ExchangeBinance {
+	if at == v1alpha1.ExchangeBinance || at == config.BinanceUS {
 		bitcoin = "BTC/USDT"
 	}
 	if all.Ticker(ctx, at, bitcoin) != nil {

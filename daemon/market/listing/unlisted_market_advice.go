@@ -33,9 +33,9 @@ type candleChoice struct {
 // that list the market, and blocked is true if the agent can't buy with them.
 func (s *survey) advise(ctx context.Context, sources []v1alpha1.Exchange, blocked bool) (_ string, wrongMarket bool) {
 	if len(s.listed) == 0 && blocked {
-		s.askAll(ctx, supported)
+		s.askAll(ctx, s.alternatives())
 		if len(s.listed) == 0 && len(s.spec.Oracle.Sources) == 0 {
-			return "Check the spelling of spec.market.", true
+			return s.adviseWithoutSources(ctx)
 		}
 	}
 	if len(sources) == 0 && len(s.spec.Oracle.Exchanges) > 0 {
@@ -57,15 +57,67 @@ func (s *survey) advise(ctx context.Context, sources []v1alpha1.Exchange, blocke
 	return explain.Sentences(clauses...), false
 }
 
+// alternatives returns the exchanges that may be advised. Binance does not serve the USA.
+func (s *survey) alternatives() []v1alpha1.Exchange {
+	if s.config.Written.Venue == config.BinanceUS {
+		return without(supported, []v1alpha1.Exchange{v1alpha1.ExchangeBinance})
+	}
+	return supported
+}
+
+// adviseWithoutSources is advise for a market that none of the alternatives is known to list.
+func (s *survey) adviseWithoutSources(ctx context.Context) (_ string, wrongMarket bool) {
+	if s.config.Written.Venue == config.BinanceUS {
+		s.askAll(ctx, []v1alpha1.Exchange{config.BinanceUS})
+	}
+	switch {
+	case slices.Contains(s.listed, config.BinanceUS):
+		return s.adviseBinanceUS(), false
+	case len(s.unknown) > 0:
+		return s.noAdviceYet(), false
+	}
+	return "Check the spelling of spec.market.", true
+}
+
+// adviseBinanceUS returns the edits that make the ticker of Binance.US the only source.
+func (s *survey) adviseBinanceUS() string {
+	ticker := config.Ticker(config.BinanceUS, s.spec.Market)
+	clauses := []string{fmt.Sprintf("Binance.US lists it, so replace the exchanges in spec.oracle%s with "+
+		"`sources: [{name: binance-us, http: {url: '%s', bid: %s, ask: %s}}]`",
+		s.ofAgent(), ticker.URL, ticker.Bid, ticker.Ask)}
+	if s.config.Written.Quorum {
+		clauses = append(clauses, "remove any minQuorum there")
+	}
+	if s.candles != "" && s.config.Written.Candles {
+		clauses = append(clauses, "set `candles: Sampled` in spec.strategy")
+	}
+	clauses = append(clauses, s.cost(s.listed))
+	if s.candles != "" {
+		clauses = append(clauses, "the strategy's bars are then made from that source, "+
+			"with no history for a warm-up or a backtest")
+	}
+	return explain.Sentences(clauses...)
+}
+
+// noAdviceYet names the exchanges that gave no answer.
+func (s *survey) noAdviceYet() string {
+	return fmt.Sprintf("Which sources to use instead is not known yet, because there is no price from %s. "+
+		"Check the network, the exchange's status page, and that it serves your country.", inWords(s.unknown))
+}
+
+// ofAgent names the agent if its file has several.
+func (s *survey) ofAgent() string {
+	if len(s.config.Portfolio) > 1 {
+		return " of the agent " + s.config.Resource.Name
+	}
+	return ""
+}
+
 // edits returns a clause for each line of the manifest that must change.
 func (s *survey) edits(sources []v1alpha1.Exchange, candles candleChoice) (clauses []string) {
 	c := s.config
-	agent := ""
-	if len(c.Portfolio) > 1 {
-		agent = " of the agent " + c.Resource.Name
-	}
 	set := func(block, line string) {
-		clauses = append(clauses, fmt.Sprintf("set `%s` in spec.%s%s", line, block, agent))
+		clauses = append(clauses, fmt.Sprintf("set `%s` in spec.%s%s", line, block, s.ofAgent()))
 	}
 	if !slices.Equal(sources, s.spec.Oracle.Exchanges) {
 		set("oracle", "exchanges: ["+withCommas(sources)+"]")
