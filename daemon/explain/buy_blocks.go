@@ -241,3 +241,20 @@ func failedSources(o *core.Observation) string {
 	}
 	return strings.Join(all, ", ")
 }
+
+// explainedBlocks has, for a problem, the blocks whose own remedies would mislead beside it.
+var explainedBlocks = map[string][]reason.Code{
+	"MarketNotListed": {
+		reason.StalePrices, reason.MarketClosed, reason.BalancesUnknown, reason.PreflightNotPassed, reason.Reconciling,
+	},
+	"MarketDelisted": {
+		reason.StalePrices, reason.MarketClosed, reason.SellNotPermitted, reason.BalancesUnknown,
+		reason.PreflightNotPassed, reason.Reconciling,
+	},
+	"RestrictedLocation": {
+		reason.SellNotPermitted, reason.BalancesUnknown, reason.PreflightNotPassed, reason.Reconciling,
+	},
+}
+
+// BlocksExplainedBy returns the blocks that are only symptoms of the problem with that code.
+func BlocksExplainedBy(problem string) []reason.Code { return explainedBlocks[problem] }

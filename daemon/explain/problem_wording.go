@@ -25,7 +25,7 @@ var problems = map[string]ProblemWording{
 	},
 	"MarketNotListed": {
 		"an exchange does not list the market",
-		"edit the manifest as the status describes",
+		"change the price sources or the market in the manifest",
 	},
 	"MarketDelisted": {
 		"the exchange no longer lists the market, so the agent can't sell",

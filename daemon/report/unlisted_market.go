@@ -18,6 +18,9 @@ import (
 // adviceBytes is the room for a listing.Finding, whose line to paste must not be cut off.
 const adviceBytes = 768
 
+// SourceUnlisted is the Why of a Source whose exchange does not list the market.
+const SourceUnlisted = "it does not list the market"
+
 // SuspectsListing reports whether prices or candles fail as they do for an unlisted market. Any
 // goroutine may call it.
 func (r *Reporter) SuspectsListing() bool { return r.suspectsListing.Load() }
@@ -56,7 +59,7 @@ func (r *Reporter) listingCheck(status *loop.Status, deps *loop.Dependencies) ch
 	switch {
 	case holds && (found.WrongMarket || exitMattersMore):
 	case deps.Venue.Unlisted && !found.WrongMarket:
-		c.detail = "The exchange in spec.venue does not list it. Set spec.market to a market that it lists."
+		c.detail = "The exchange in spec.venue does not list the market. Set spec.market to one that it lists."
 		c.delay = outageDelay
 	case found.Blocks() && stillFails:
 		c.detail = found.Text()
@@ -65,29 +68,18 @@ func (r *Reporter) listingCheck(status *loop.Status, deps *loop.Dependencies) ch
 	return c
 }
 
-// explainedBlocks has, for a problem, the blocks whose own remedies would mislead beside it.
-var explainedBlocks = map[string][]reason.Code{
-	v1alpha1.ReasonMarketNotListed: {
-		reason.StalePrices, reason.MarketClosed, reason.BalancesUnknown, reason.PreflightNotPassed, reason.Reconciling,
-	},
-	v1alpha1.ReasonMarketDelisted: {reason.StalePrices, reason.MarketClosed},
-	v1alpha1.ReasonRestrictedLocation: {
-		reason.SellNotPermitted, reason.BalancesUnknown, reason.PreflightNotPassed, reason.Reconciling,
-	},
-}
-
 // explainBlocks gives each block that a problem explains that problem's cause and remedy. It does
 // the same for the findings of a failed preflight.
 func explainBlocks(out *v1alpha1.Report) {
 	for _, p := range out.Problems {
 		words := explain.Problem(p.Code)
 		for i := range out.Blocks {
-			if b := &out.Blocks[i]; slices.Contains(explainedBlocks[p.Code], reason.Code(b.Code)) {
+			if b := &out.Blocks[i]; slices.Contains(explain.BlocksExplainedBy(p.Code), reason.Code(b.Code)) {
 				b.Detail = words.Cause
 				b.Remedy = words.Remedy
 			}
 		}
-		if explainedBlocks[p.Code] != nil && out.Preflight == v1alpha1.PreflightFailed {
+		if explain.BlocksExplainedBy(p.Code) != nil && out.Preflight == v1alpha1.PreflightFailed {
 			out.PreflightFindings = words.Cause
 		}
 	}
@@ -102,7 +94,7 @@ func (r *Reporter) withListing(sources []Source) []Source {
 	sources = slices.Clone(sources)
 	for i := range sources {
 		if s := &sources[i]; !s.OK && found.Names(s.Name) {
-			s.Why = "it does not list the market"
+			s.Why = SourceUnlisted
 		}
 	}
 	return sources

@@ -111,3 +111,15 @@ func TestStatusTellsACauseOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestStatusNamesASourceThatLacksTheMarket(t *testing.T) {
+	rows := sourceRows(&report.Status{
+		Report:      &v1alpha1.Report{},
+		Sources:     []report.Source{{Name: "coinbase", Why: report.SourceUnlisted}, {Name: "kraken", OK: true}},
+		StreamsDown: []string{"coinbase"},
+	})
+	const want = "coinbase does not list the market; taud check --venue shows what to change"
+	if len(rows) != 1 || rows[0].Text != want {
+		t.Errorf("want only %q, got %q", want, rows)
+	}
+}

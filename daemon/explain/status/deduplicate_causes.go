@@ -7,6 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
 // This file holds the rule by which a screen tells a problem once. One fault can be an anomaly, a
@@ -27,7 +28,7 @@ var subjects = map[string]reason.Code{
 
 func subjectOf(code string) string { return cmp.Or(string(subjects[code]), code) }
 
-// consequences has the blocks that follow from a subject.
+// consequences has the blocks that follow from a subject, besides explain.BlocksExplainedBy.
 var consequences = map[reason.Code][]reason.Code{
 	reason.Quarantined:              {reason.AnomalyDetected, reason.FailureEcho, reason.RiskLimit},
 	reason.MaxTotalLoss:             {reason.MaxDailyLoss},
@@ -47,7 +48,10 @@ func (t Told) Has(code reason.Code) bool {
 
 // explains reports whether a block has been told, or follows from something that has.
 func (t Told) explains(code reason.Code) bool {
-	isCause := func(told string) bool { return slices.Contains(consequences[reason.Code(told)], code) }
+	isCause := func(told string) bool {
+		return slices.Contains(consequences[reason.Code(told)], code) ||
+			slices.Contains(explain.BlocksExplainedBy(told), code)
+	}
 	return t.Has(code) || slices.ContainsFunc(t, isCause)
 }
 

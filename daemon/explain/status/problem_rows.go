@@ -56,6 +56,11 @@ func (s *Situation) problem(p *v1alpha1.Problem) Verdict {
 	if p.Endangers && p.Code == v1alpha1.ReasonMarketNotListed {
 		v.Text = explain.Sentences(p.Detail, s.Report.OutagePlan)
 	}
+	// This detail begins with the cause, and names the exchanges.
+	if cause, rest, ok := strings.Cut(v.Text, ". "); ok && p.Code == v1alpha1.ReasonMarketNotListed && p.Detail != "" {
+		v.Headline = cause
+		v.Text = rest
+	}
 	return v
 }
 

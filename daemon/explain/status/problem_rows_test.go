@@ -43,6 +43,10 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 				"Correct the file, and restart the daemon",
 			},
 		},
+		"an unlisted market is told once": {
+			v1alpha1.Report{Problems: problems{{Code: "MarketNotListed", Detail: "Binance.US lacks it. Set this."}}},
+			[]string{"Binance.US lacks it. Set this.", "Change the price sources or the market in the manifest"},
+		},
 		"an outage explains a pending exit": {
 			v1alpha1.Report{Problems: problems{outage}, Position: selling},
 			[]string{"No exchange.", "See the daemon's log"},
@@ -75,6 +79,17 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 		}
 		if diff := cmp.Diff(c.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
+
+func TestBlocksThatAProblemExplainsAreLeftOut(t *testing.T) {
+	for problem, block := range map[string]string{
+		"MarketNotListed": "StalePrices", "MarketDelisted": "SellNotPermitted", "RestrictedLocation": "BalancesUnknown",
+	} {
+		r := &v1alpha1.Report{Blocks: []v1alpha1.Block{{Code: block}, {Code: "Paused"}}}
+		if diff := cmp.Diff([]v1alpha1.Block{{Code: "Paused"}}, status.Told{problem}.Blocks(r)); diff != "" {
+			t.Errorf("%s: %s", problem, diff)
 		}
 	}
 }
