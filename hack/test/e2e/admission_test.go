@@ -23,9 +23,10 @@ metadata: {name: %[1]s}
 spec:
   matchConstraints:
     namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %[1]s}}
-    resourceRules: [{apiGroups: ["*"], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: ["*"]}]
+    resourceRules:
+    - {apiGroups: ["*"], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: ["*"], scope: Namespaced}
     excludeResourceRules:
-    - {apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: [events, taudaemons, namespaces]}
+    - {apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: [events, taudaemons]}
   matchConditions:
   - name: not-the-users-own
     expression: "!(request.name in ['script', 'default', 'kube-root-ca.crt'])"
