@@ -96,7 +96,7 @@ func TestStrategyThatFillsItsDiskAndMemoryCostsNoTick(t *testing.T) {
 		func(td v1alpha1.TauDaemon) bool {
 			ready := condition(td, v1alpha1.ConditionReady)
 			return ready.Reason == v1alpha1.ReasonStrategyDown &&
-				strings.Contains(ready.Message, "exited with code 137")
+				strings.Contains(ready.Message, "needs more memory than its limit")
 		})
 	t.Log(condition(down, v1alpha1.ConditionReady).Message)
 	until(t, time.Minute, "a full disk in the strategy's log", func() bool {
