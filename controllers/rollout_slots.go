@@ -66,7 +66,7 @@ func (r *Reconciler) observeRolloutSlot(ctx context.Context, o *plan.Observed) e
 
 var noFreeSlot = &plan.Problem{
 	Reason: plan.ReasonWaitingForRolloutSlot,
-	Message: fmt.Sprintf("waiting for a rollout slot: a new version is rolled out to %d agents at a time",
+	Message: fmt.Sprintf("the update to a new version of the daemon waits its turn; %d agents update at a time",
 		plan.AgentsAtOnce),
 }
 

@@ -47,9 +47,9 @@ func (o *Observed) MayHold() string {
 	case !holdsNothing(r) && r.Phase == v1alpha1.PhaseHalted:
 		return fmt.Sprintf("the daemon holds %s and is halted (%s)", r.Position.Quantity, r.Reason)
 	case !holdsNothing(r):
-		return fmt.Sprintf("the agent holds %s", r.Position.Quantity)
+		return fmt.Sprintf("the agent holds %s of the traded coin", r.Position.Quantity)
 	case !o.provesFlat(r):
-		return "the daemon has not confirmed yet that it is flat"
+		return "the daemon has not confirmed yet that it holds no position"
 	}
 	return ""
 }

@@ -142,7 +142,8 @@ func (o *Observed) WhyNotInterrupt() *Problem {
 		return nil
 	}
 	return &Problem{ReasonHoldsPosition,
-		fmt.Sprintf("a new version waits because a restart would leave a position without a stop (%s); "+
+		fmt.Sprintf("the update to a new version of the daemon waits until the position is sold, because no stop "+
+			"order at the exchange would protect it during the restart (%s); "+
 			"at %s the update proceeds anyway, and the position is kept", why, end.UTC().Format(time.RFC3339))}
 }
 

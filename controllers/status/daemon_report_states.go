@@ -52,8 +52,8 @@ func reportUnusable(v view) (string, string, bool) {
 	switch v.o.ReportState.Verdict {
 	case plan.ReportStale:
 		if v.o.LostToken() {
-			return v1alpha1.ReasonStaleReport, "the daemon can't report, because its ServiceAccount was recreated: " +
-				"its pod is replaced once the daemon can no longer trade", true
+			return v1alpha1.ReasonStaleReport, "the daemon can't report, because its ServiceAccount was recreated. " +
+				"The operator replaces the pod automatically, once the daemon's permission to trade has expired", true
 		}
 		return v1alpha1.ReasonStaleReport, v.o.ReportState.Detail, true
 	case plan.ReportUndecodable:
@@ -89,7 +89,7 @@ func halted(v view) (string, string, bool) {
 		return v1alpha1.ReasonHalted,
 			fmt.Sprintf("%s (%s). To end the halt, run kubectl tau resume %s", halt, why, v.o.TauDaemon.Name), true
 	}
-	return v1alpha1.ReasonHalted, halt + haltCause(r), true
+	return v1alpha1.ReasonHalted, halt + explainHalt(r) + haltCause(r), true
 }
 
 // haltCause returns the reason and the message of a halt in parentheses, or "" if it has neither.
@@ -110,8 +110,8 @@ func ledgerRejected(v view) (string, string, bool) {
 	if r == nil {
 		return "", "", false
 	}
-	return r.Reason, fmt.Sprintf("the reported ledger failed verification, and the daemon is ordered to halt "+
-		"(expected %s, found %s). See status.rejectedHead", r.Expected, r.Found), true
+	return r.Reason, fmt.Sprintf("the daemon is ordered to halt, because %s. The details are in "+
+		"status.rejectedHead (expected %s, found %s)", explainLedgerFault(r.Reason), r.Expected, r.Found), true
 }
 
 // ledgerConsistent returns the condition about the reported head. Without a current report it is

@@ -56,8 +56,9 @@ func stopLeft(before, after *v1alpha1.TauDaemonStatus) (Event, bool) {
 		return Event{}, false
 	}
 	return Event{corev1.EventTypeWarning, reasonStopLeft, "Stop",
-		fmt.Sprintf("the agent is %s, and %s. The order stays at the exchange. Until a daemon runs again, "+
-			"nothing moves or replaces it. Cancel it before you sell manually", is, after.ExchangeStop)}, true
+		fmt.Sprintf("the agent is %s, but its stop order stays at the exchange, and may still sell if the price "+
+			"falls. Until a daemon runs again, nothing moves or replaces it. Cancel it before you sell manually "+
+			"(last report: %s)", is, after.ExchangeStop)}, true
 }
 
 // LeavesPosition reports whether deleting a resource with the status s may leave a live position or
@@ -76,8 +77,9 @@ func Deleted(s *v1alpha1.TauDaemonStatus) []Event {
 		stop = s.ExchangeStop.String() + ". Cancel that order before you sell manually"
 	}
 	return []Event{
-		{corev1.EventTypeWarning, "PositionLeft", "Delete", fmt.Sprintf("the resource is deleted. At its last "+
-			"report, the position was %s, and %s, or create the agent again under this name: its volume claim is kept",
+		{corev1.EventTypeWarning, "PositionLeft", "Delete", fmt.Sprintf("the agent is deleted, but may have left "+
+			"coins unsold. At its last report, the position was %s, and %s, or create the agent again under this "+
+			"name, so that it continues from its volume claim, which is kept",
 			orElse(plan.LastHeld(s.Position), s.Position.Quantity), stop)},
 	}
 }

@@ -59,7 +59,8 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		add(updateWaits[is.Reason], is.Reason, "Update", is.Message)
 	}
 	if before.RejectedHead != nil && after.RejectedHead == nil {
-		add(normal, "LedgerAccepted", "Witness", fmt.Sprintf("the ledger passes verification again, after %s",
+		add(normal, "LedgerAccepted", "Witness", fmt.Sprintf("The operator accepts the agent's ledger again, "+
+			"so the ledger no longer keeps the agent halted. The earlier fault was %s",
 			plan.RejectionText(before.RejectedHead)))
 	}
 	if before.Quarantine != nil && after.Quarantine == nil && after.Position != nil { // else another ledger begins

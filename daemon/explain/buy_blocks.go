@@ -57,8 +57,8 @@ var remedies = map[reason.Code]struct {
 	reason.Quarantined: {Pause, "it ends by itself once the fault is over"},
 	reason.Flatten:     {Pause, Resume + " allows buys again"},
 	reason.Paused:      {Pause, Resume + " allows buys again"},
-	reason.OrderUnrecorded: {Pause, "stop any other daemon, cancel that order if it is open and not this agent's " +
-		"stop, then use " + Resume},
+	reason.OrderUnrecorded: {Pause, "stop any second copy of this agent, cancel that order if it is still open " +
+		"(unless the status shows it as this agent's stop order), then use " + Resume},
 	reason.AnotherAccount: {Pause, "put a key of the position's account back, or use flatten --keep-coins if that " +
 		"account is lost"},
 	reason.KillSwitch:       {Pause, "only the owner of the RiskPolicy can lift it"},

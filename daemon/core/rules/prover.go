@@ -204,7 +204,7 @@ func (s *Source) remedies() remedies {
 		return remedies{
 			holding: "add then: Exit, or for",
 			stale:   "add for",
-			event:   "a rule about an event needs for",
+			event:   `an event lasts only an instant, so add a duration such as "for: 1h"`,
 			forever: `begin when with an event, such as "lost and", and add for`,
 		}
 	}
@@ -232,7 +232,7 @@ func (p *prover) checkUseful(remedy remedies) error {
 	case !found.acts:
 		return p.explain("it never fires", func(f *findings) bool { return !f.acts },
 			" at a tick: "+remedy.event+
-				"; two different events never coincide, and gain and held are false from the sale on")
+				`. Also check that it doesn't need two events at once, or "gain" or "held" at or after a sale`)
 	case found.stuck != "":
 		if slices.ContainsFunc(p.facts, func(f fact) bool { return f.form == fresh }) {
 			remedy.forever += "; fresh is true while all is well, so you may have to negate it"

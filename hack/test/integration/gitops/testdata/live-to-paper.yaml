@@ -26,21 +26,21 @@ status:
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 'buys are blocked, and mode Paper begins once the live position is sold:
-      the agent holds 1. Other edits wait too'
+      the agent holds 1 of the traded coin. Other edits wait too'
     observedGeneration: 3
     reason: ChangingMode
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 'buys are blocked, and mode Paper begins once the live position is sold:
-      the agent holds 1. Other edits wait too'
+      the agent holds 1 of the traded coin. Other edits wait too'
     observedGeneration: 3
     reason: ChangingMode
     status: "True"
     type: Reconciling
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 'buys are blocked, and mode Paper begins once the live position is sold:
-      the agent holds 1. Other edits wait too'
+      the agent holds 1 of the traded coin. Other edits wait too'
     observedGeneration: 3
     reason: ChangingMode
     status: "False"

@@ -31,9 +31,10 @@ status:
     status: "True"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: a new version waits because a restart would leave a position without
-      a stop (the agent holds 1); at 2026-01-03T03:04:05Z the update proceeds anyway,
-      and the position is kept
+    message: the update to a new version of the daemon waits until the position is
+      sold, because no stop order at the exchange would protect it during the restart
+      (the agent holds 1 of the traded coin); at 2026-01-03T03:04:05Z the update proceeds
+      anyway, and the position is kept
     observedGeneration: 3
     reason: HoldsPosition
     status: "False"
