@@ -91,7 +91,7 @@ func (d *daemon) requirePosition(s *core.State) error {
 	if s.Position.Qty == 0 && s.Open == nil {
 		return &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: d.fault}
 	}
-	d.log.Error(d.fault, "starting to guard the position; buys are denied until this is corrected")
+	d.log.Error(d.fault, "the agent only guards its position, and buys nothing until you correct this error")
 	return nil
 }
 

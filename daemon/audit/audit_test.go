@@ -54,7 +54,7 @@ func TestExcessNamesTheConditionThatFailed(t *testing.T) {
 	}{
 		{"a sale at the stop", "97", 10, "12.788", nil},
 		{"a gap within the amount", "93", 10, "28.772", nil},
-		{"a gap", "90", 10, "40.76", []string{"a sale at 90 is below the floor of 95.06"}},
+		{"a gap", "90", 10, "40.76", []string{"a sale at 90 is below the lowest planned price of 95.06"}},
 		{"high fees", "97", 300, "35.64", []string{"fees are 22.852 above the configured ones"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

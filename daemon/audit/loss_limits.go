@@ -60,7 +60,7 @@ func (t *trade) noteFill(o *order, f fill, held position) {
 	t.extraFees = t.extraFees.add(higher(fees.sub(f.Qty.mul(f.Px).mul(bps(feeBps))), zero))
 	switch {
 	case o.Side == sell && f.Px.below(held.floor()):
-		t.fail(soldBelowFloor, "a sale at %s is below the floor of %s", f.Px, held.floor())
+		t.fail(soldBelowFloor, "a sale at %s is below the lowest planned price of %s", f.Px, held.floor())
 	case o.Side == buy && (f.Px.above(o.Limit) || f.Qty.above(o.Qty)):
 		t.fail(boughtBeyondOrder, "the venue filled %s at %s for a buy of %s at %s", f.Qty, f.Px, o.Qty, o.Limit)
 	}

@@ -216,7 +216,7 @@ func (u Units) Gap(exposure string) string {
 func (u Units) MarkNote(ageMS int64, stopPrice, ignoredBid string) string {
 	text := fmt.Sprintf("%d s old; stop price %s", max(ageMS, 0)/1000, cmp.Or(u.Price(stopPrice), "none"))
 	if ignoredBid == "unknown" {
-		text += "; the venue's bid is unknown"
+		text += "; the exchange's bid is unknown"
 	} else if ignoredBid != "" {
 		text += "; the venue's bid of " + u.Price(ignoredBid) + " is far below the market, and ignored"
 	}

@@ -83,7 +83,7 @@ var remedies = map[reason.Code]struct {
 	reason.StopTooWide:         {Limit, "tighten that limit"},
 	reason.StopTooSmall:        {Limit, "buy more at a time"},
 	reason.BalancesUnknown:     {Limit, "it asks again by itself, so run taud check --venue only if this lasts"},
-	reason.MarketClosed:        {Limit, "wait for the venue to open it"},
+	reason.MarketClosed:        {Limit, "wait for the exchange to open it"},
 	reason.MaxDailyLoss:        {Limit, "each loss counts for 24 hours"},
 	reason.MaxTotalLoss:        {Limit, "review the trades before you trade on"},
 	reason.MaxTradesPerDay:     {Limit, "buying resumes by itself"},

@@ -15,7 +15,7 @@ var results = map[core.Result]string{
 	core.Rejected:  "was rejected",
 	core.Cancelled: "ended unfilled",
 	core.Dust:      "is below the venue's minimum, so the coins stay in the account",
-	core.NotFound:  "is unknown to the venue",
+	core.NotFound:  "was not found",
 	core.Pending:   "is pending", // it may be open, or not listed yet
 	core.Ambiguous: "has an unknown status",
 }

@@ -199,7 +199,7 @@ func (v *values) blocked(c reason.Code) string {
 	case c == reason.StalePrices:
 		return "too few sources agree on a fresh price"
 	case c == reason.FailureEcho:
-		return "it waits briefly after a recent fault"
+		return "the agent waits briefly after a recent fault"
 	case c == reason.ReduceOnly && v.obs != nil && blockDetail(v.obs, c) != "": // not the operator's order
 		return "the agent may only sell for now"
 	case c == reason.OwnerRule && len(v.rules) > 0:

@@ -119,7 +119,7 @@ var reasons = map[reason.Code]string{
 
 	reason.StrategySilent:    "the strategy missed too many responses in a row",
 	reason.FlatStillInEffect: "the last pushed target position is flat",
-	reason.StoppedOut:        "a stop was hit, and the strategy has wanted long ever since",
+	reason.StoppedOut:        "a stop was hit, and the strategy has not switched its buy signal off since",
 	reason.AwaitingPrice:     "the long waits for its price",
 	reason.LongExpired:       "the long has expired",
 	reason.NotFilled:         "three buy orders in a row did not fill",

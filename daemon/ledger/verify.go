@@ -95,7 +95,7 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 		j.knownHeads = append(j.knownHeads, knownHead{size: s.Size, leaf: s.Leaf, root: s.Root, by: s.Name, saved: &s})
 	}
 	if len(f.entries)+len(f.tail) == 0 && o.Known.Size == 0 && o.Size == 0 && f.checkpoint == nil {
-		return VerifyResult{}, fmt.Errorf("no ledger in %s: expected a segment such as %s, found none",
+		return VerifyResult{}, fmt.Errorf("no ledger in %s: expected a file such as %s, found none",
 			f.dir, segmentName(0))
 	}
 	result := VerifyResult{Key: key, Checkpoint: f.checkpoint, ByKind: map[Kind]uint64{}}

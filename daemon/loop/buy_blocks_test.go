@@ -43,7 +43,7 @@ func TestUnknownBidIsShownAsUnknown(t *testing.T) {
 		g.Idle(11 * time.Second)
 		r := g.Report(v1alpha1.PhaseRunning)
 		got := new(explain.Units).MarkNote(0, r.Position.StopPrice, r.Mark.IgnoredBid)
-		if strings.Contains(got, "the venue's bid is unknown") == showsBid {
+		if strings.Contains(got, "the exchange's bid is unknown") == showsBid {
 			t.Errorf("the venue shows its bid: %t; found %q", showsBid, got)
 		}
 	}

@@ -389,7 +389,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	idle("after a restart")
 	released := request(r, data, command.Request{Control: controlcmd.Resume})
 	r.Tick(1)
-	if a := answered(r, released); !a.Done || a.Text != "the flatten has ended" {
+	if a := answered(r, released); !a.Done || a.Text != "the pause that began with flatten has ended" {
 		t.Fatalf("expected a release, found %+v", a)
 	}
 	r.Until("a buy after the release", 21, r.Holding)

@@ -158,7 +158,7 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				s[2].status = 404
 			},
 			detail: "1 of 3 price sources are fresh and agree, but the agent needs 2",
-			why:    [3]string{"status: expected 200, found 500", "", "status: expected 200, found 404"},
+			why:    [3]string{"status: the reply was HTTP 500", "", "status: the reply was HTTP 404"},
 		},
 		{
 			name:   "an outlier breaks a quorum of all",
@@ -234,7 +234,7 @@ func TestFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 		why   string // where the source does not count at all; an outlier is fresh, and outvoted
 	}{
 		"it is down": {func(f *feedState, _ int64) { f.status = 404 },
-			"status: expected 200, found 404"},
+			"status: the reply was HTTP 404"},
 		"it is stale": {func(f *feedState, _ int64) { f.oldMS = 60_000 }, "its price is 60 s old"},
 		"it lies in the future": {func(f *feedState, _ int64) { f.oldMS = -60_000 },
 			"its price is dated 60 s ahead of our clock"},
@@ -305,7 +305,7 @@ func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
 		*a.ClockAheadMs < 1 || *a.ClockAheadMs > 9000 {
 		t.Errorf("source s0: found %+v", a)
 	}
-	if c := s.Sources[2]; c.OK || c.Why != "status: expected 200, found 404" || c.Price != "" || c.AgeMs != nil {
+	if c := s.Sources[2]; c.OK || c.Why != "status: the reply was HTTP 404" || c.Price != "" || c.AgeMs != nil {
 		t.Errorf("source s2: found %+v", c)
 	}
 	enter(r)

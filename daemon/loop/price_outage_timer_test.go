@@ -338,7 +338,7 @@ func TestPaperBuyThatARestartCutShortKeepsItsFills(t *testing.T) {
 func TestOutageIsReportedWithWhatThisAgentWillDo(t *testing.T) {
 	for risk, want := range map[string]string{
 		"risk: {exchangeStop: false}": "the agent sells the position once the outage has lasted 5 minutes",
-		"risk: {exchangeStop: true}": "the outage does not sell the position, because a stop order at the " +
+		"risk: {exchangeStop: true}": "the agent keeps the position meanwhile, because a stop order at the " +
 			"exchange protects it",
 	} {
 		g := startGuarded(t, "tick: {interval: 10s}\noracle: {maxAge: 60s}", risk)

@@ -72,7 +72,7 @@ func (in *proposeInput) knownDenial(s *report.Status) *proposal {
 	b := forModel(r.Blocks[i], &p.Untrusted)
 	p.Reason = reason.Code(b.Code)
 	p.Message = explain.Sentences("nothing was bought, because "+b.Cause(),
-		"this long will not buy later either", b.Remedy)
+		"the agent has dropped this proposal, and will not retry it", b.Remedy)
 	if earlier := wording.WaitingLong(explain.UnitsOf(s.Market), r.WaitingLong, time.Now()); earlier != "" {
 		p.Message = explain.Sentences(p.Message, "your earlier long can still buy, unless you propose flat", earlier)
 	}

@@ -215,11 +215,11 @@ func find(h *history.Response, id string) *proposal {
 				}
 				out.Message += out.furtherTries()
 			case history.AwaitingApproval:
-				out.Message += " Only the owner can approve it, and a flat withdraws it. Do not propose it again, " +
-					"but call get_proposal later."
+				out.Message += " Only the owner can approve it. To withdraw it, propose flat. " +
+					"Do not propose it again, but call get_proposal later."
 			case history.LevelsSet:
 				out.Message = nothingTraded[p.Want] + ". The stop and target apply to the position that is held, " +
-					"or to the long that waits. A stop is never lowered."
+					"or to the buy that waits. A stop is never lowered."
 			case history.NoChange:
 				if p.Want == core.Keep {
 					out.Message = "Nothing changed, because no position is held, or its share was reached already. " +
@@ -229,11 +229,11 @@ func find(h *history.Response, id string) *proposal {
 				out.Message = nothingTraded[p.Want] + ", because " + p.Message + "."
 			case history.Delayed:
 				out.Message = "Nothing was bought yet, because " + cmp.Or(p.Message, "the agent is not ready") +
-					". The long can still buy within 5 minutes of its arrival. A flat withdraws it. " +
+					". The proposal can still buy within 5 minutes of its arrival. To withdraw it, propose flat. " +
 					"Do not propose it again, but call get_proposal later."
 			case history.AwaitingPrice:
 				out.Message = fmt.Sprintf("Nothing was bought yet. The agent compares the ask with your price at each "+
-					"tick, every %v, and no order rests at the exchange. A flat or another long withdraws this one.",
+					"tick, every %v, and no order rests at the exchange. Proposing flat or long withdraws this buy.",
 					millis(h.Agent.IntervalMillis))
 				if p.Message != "" {
 					out.Message += " A buy is blocked now, because " + p.Message + "."

@@ -191,7 +191,7 @@ func TestHolderThatCannotStartTellsItsOwnerOnce(t *testing.T) {
 			h := newHostAgent(t)
 			fault(h)
 			told, err := h.runUntil(notify.Started)
-			for _, want := range []string{"Holding 1 ETH", "Only the exchange stop at 1,9", cause} {
+			for _, want := range []string{"Holding 1 ETH", "Only the stop order at 1,9", cause} {
 				if err == nil || strings.Count(told, "Halted") != 1 || !strings.Contains(told, want) {
 					t.Errorf("want an error and one notification with %q, got %v after %q", want, err, told)
 				}

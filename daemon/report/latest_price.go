@@ -30,7 +30,7 @@ func (r *Reporter) latestPrice(status loop.Status, ms int64) (read Price) {
 
 // outagePlan says what the rule in core/price_outage.go does with the position of s.
 func outagePlan(p *core.Params, s *core.State) string {
-	const kept = "the outage does not sell the position, because "
+	const kept = "the agent keeps the position meanwhile, because "
 	switch outlasts := s.OutlastsOutage(p); {
 	case outlasts && p.Outage.Hold == core.HoldOnPaper:
 		return kept + "in mode Live a stop order at the exchange would protect it"

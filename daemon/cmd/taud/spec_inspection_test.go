@@ -130,7 +130,7 @@ func TestReplayFindsTheFirstTickThatAnEditChanges(t *testing.T) {
 		"\nalways\n", "\nolast : sbf := out file(\"last.out\").\nalways (olast[t] = olast[t-1]') &&\n",
 	}
 	const same = "The edited specs decide as recorded at all 10000 ticks that were compared.\n"
-	first := fmt.Sprintf("The edited specs first decide otherwise at tick %d, at ", stale)
+	first := fmt.Sprintf("The edited specs first decide differently at tick %d, at ", stale)
 	for _, c := range []struct{ name, ledger, specs, want string }{
 		{"no edit", a.Dir, editedKernel(t), same},
 		{"an edit without an effect", a.Dir, editedKernel(t, remembers...), same},

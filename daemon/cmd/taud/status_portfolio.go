@@ -98,7 +98,8 @@ func lastHeld(of *state.Agent) string {
 	}
 	switch {
 	case s.Protected():
-		text += " and an exchange stop at " + u.Price(s.Stop().Trigger.String()) + ", which may have sold since"
+		text += " and a stop order at the exchange, set at " + u.Price(s.Stop().Trigger.String()) +
+			", which may have sold since"
 	case s.Open != nil:
 		text += " and an open order, which may have filled since"
 	}

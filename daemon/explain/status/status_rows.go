@@ -263,7 +263,7 @@ func (a *Agent) addExit(t *table, now time.Time) {
 		t.add("unguarded", Unguarded(u, p))
 	}
 	if p.ExitPending && !a.omits(v1alpha1.ReasonExitPending) {
-		t.add("exit pending", "the sell is retried until the position is flat")
+		t.add("exit pending", "the agent keeps trying until the position is sold")
 	}
 }
 
@@ -322,8 +322,13 @@ func Stop(
 	unresolved *v1alpha1.UnresolvedOrder, now time.Time,
 ) string {
 	state := string(stop.State)
-	if isStop(unresolved, stop) {
+	switch {
+	case isStop(unresolved, stop):
 		state = "Unconfirmed"
+	case stop.State == v1alpha1.ExchangeStopPendingNew:
+		state = "Being placed"
+	case stop.State == v1alpha1.ExchangeStopPendingCancel:
+		state = "Being cancelled, but may still be active"
 	}
 	text := fmt.Sprintf("%s: sells %s at %s, order %s",
 		state, u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID)

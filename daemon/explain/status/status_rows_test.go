@@ -32,7 +32,7 @@ func TestRows(t *testing.T) {
 		shown bool
 	}{
 		{"a pending exit", status.Agent{Position: position{ExitPending: true}},
-			"exit pending   the sell is retried until the position is flat", true},
+			"exit pending   the agent keeps trying until the position is sold", true},
 		{"a rule file", status.Agent{Specs: &v1alpha1.SpecsReport{
 			RuleFileCount: new(int32(1)), RuleFiles: []v1alpha1.RuleFile{{Name: "a.tau", SHA256: "3f9c"}},
 		}}, "rule file      a.tau sha256:3f9c", true},

@@ -128,7 +128,7 @@ func (k *Handler) resume(c *core.Command, before *core.State) (r response) {
 	}
 	switch {
 	case ended && before.Latch.Flattened:
-		text = append(text, "the flatten has ended")
+		text = append(text, "the pause that began with flatten has ended")
 	case ended && before.Latch.Paused:
 		text = append(text, "the pause has ended")
 	}
@@ -177,7 +177,7 @@ func incidentKind(s *core.State) string {
 // confirmFlatten responds to the flatten requests once the tick's order has an outcome. A flatten
 // succeeds only if nothing is held or open.
 func (k *Handler) confirmFlatten() {
-	goesOn := ". The flatten stays in effect until you resume. See the status"
+	goesOn := ". Your request to sell everything stays in effect until you resume. See the status"
 	switch {
 	case !k.State.Latch.Flattened:
 		goesOn = ". A later command has replaced the flatten"

@@ -89,7 +89,7 @@ func (e *Executor) beginComparison(r *replay.Replayer, b *core.Boot, incomplete 
 		since:    cmp.Or(r.SettledMS, replay.SettledAtFirstBoot(e.Clock.Wall().UnixMilli())) + 1,
 		known:    slices.Clone(r.OrderIDs),
 		ordinary: !incomplete,
-		why:      "an order may not be listed yet",
+		why:      "the exchange may need time to show new orders",
 	}
 	if s.intent != "" { // the outcome record that names this exit may never have been written
 		s.known = append(s.known, core.FallbackID(s.intent))

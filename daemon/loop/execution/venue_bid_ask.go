@@ -20,7 +20,7 @@ func (e *Executor) Bid(ctx context.Context) fixed.Value {
 	}
 	bid, err := v.Bid(ctx, e.State.Position.Qty)
 	if err != nil {
-		e.Log.V(1).Info("the venue's bid is unknown", "error", err.Error())
+		e.Log.V(1).Info("the exchange's bid is unknown", "error", err.Error())
 		return 0
 	}
 	return max(bid, 0)

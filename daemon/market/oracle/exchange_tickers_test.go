@@ -52,25 +52,25 @@ func TestEachExchangesRecipe(t *testing.T) {
 		refusals  []refusal
 	}{
 		"kraken": {"2466.8", "2466.9", 0, []refusal{
-			{200, "", `{"error":["EQuery:Unknown asset pair"]}`, "price: expected a value at $.result, found nothing"},
+			{200, "", `{"error":["EQuery:Unknown asset pair"]}`, "price: the response lacks the field $.result"},
 			{200, "", `{"error":["EAPI:Rate limit exceeded"]}`, "ratelimit: EAPI:Rate limit exceeded"},
 		}},
 		"coinbase": {"2466.83", "2466.91", 1_724_826_309_833, []refusal{
-			{200, "", `{"bids":[],"asks":[]}`, "price: expected a value at $.bids[0], found nothing"},
-			{404, "", `{"message":"NotFound"}`, "status: expected 200, found 404"},
-			{429, "", `{"message":"Public rate limit exceeded"}`, "ratelimit: expected 200, found 429"},
+			{200, "", `{"bids":[],"asks":[]}`, "price: the response lacks the field $.bids[0]"},
+			{404, "", `{"message":"NotFound"}`, "status: the reply was HTTP 404"},
+			{429, "", `{"message":"Public rate limit exceeded"}`, "ratelimit: the reply was HTTP 429"},
 		}},
 		"binance": {"2466.79", "2466.8", 0, []refusal{
-			{400, "", `{"code":-1121,"msg":"Invalid symbol."}`, "status: expected 200, found 400"},
-			{429, "10", `{"code":-1003,"msg":"Too many requests."}`, "ratelimit: expected 200, found 429"},
+			{400, "", `{"code":-1121,"msg":"Invalid symbol."}`, "status: the reply was HTTP 400"},
+			{429, "10", `{"code":-1003,"msg":"Too many requests."}`, "ratelimit: the reply was HTTP 429"},
 			{418, "120", `{"code":-1003,"msg":"Way too many requests; IP banned."}`,
-				"ratelimit: expected 200, found 418"},
+				"ratelimit: the reply was HTTP 418"},
 			{200, "", `{"bidPrice":"2466.79","askPrice":"0.00000000"}`, "price: expected above 0, found 0"},
 			{200, "", `{"bidPrice":"0.0000000004","askPrice":"0.0000000005"}`,
 				"price: expected at least 0.000000001, found less"},
 		}},
 		"bitstamp": {"2466.8", "2467.1", 1_724_826_309_000, []refusal{
-			{404, "", `{"status":"error","reason":"not found"}`, "status: expected 200, found 404"},
+			{404, "", `{"status":"error","reason":"not found"}`, "status: the reply was HTTP 404"},
 			{200, "", `{"timestamp":"1724826309","bid":null}`,
 				"price: expected a number or a string at $.bid, found null"},
 		}},

@@ -102,7 +102,7 @@ func TestBadDocumentIsAReasonAndNoPrice(t *testing.T) {
 		{"nothing", ``, "json: the JSON document is truncated"},
 		{"half a document", `{"p":1,`, "json: the JSON document is truncated"},
 		{"two documents", `{"p":1}{"p":2}`, "json: unexpected data after the JSON document, at byte 8"},
-		{"no such member", `{"q":1}`, "price: expected a value at $.p, found nothing"},
+		{"no such member", `{"q":1}`, "price: the response lacks the field $.p"},
 		{"another shape", `[1]`, "price: expected an object at $, found an array"},
 		{"null", `{"p":null}`, "price: expected a number or a string at $.p, found null"},
 		{"an object", `{"p":{}}`, "price: expected a number or a string at $.p, found an object"},
@@ -116,7 +116,7 @@ func TestBadDocumentIsAReasonAndNoPrice(t *testing.T) {
 			`price: at $.p: expected a decimal number with at most 9 digits after the point: not a decimal number`},
 		{"thousands with commas", `{"p":"4,321.5"}`,
 			`price: at $.p: expected a decimal number with at most 9 digits after the point: not a decimal number`},
-		{"no time", `{"p":1}`, "time: expected a value at $.t, found nothing"},
+		{"no time", `{"p":1}`, "time: the response lacks the field $.t"},
 		{"microseconds", `{"p":1,"t":1690000000123456}`,
 			`time: expected Unix seconds, milliseconds or RFC 3339 at $.t`},
 		{"a time of zero", `{"p":1,"t":0}`, `time: expected Unix seconds, milliseconds or RFC 3339 at $.t`},
@@ -125,7 +125,7 @@ func TestBadDocumentIsAReasonAndNoPrice(t *testing.T) {
 			`time: expected Unix seconds, milliseconds or RFC 3339 at $.t`},
 		{"a date", `{"p":1,"t":"2023-07-22"}`, `time: expected Unix seconds, milliseconds or RFC 3339 at $.t`},
 		{"a negative volume", `{"p":1,"t":1690000000,"v":-1}`, "volume: expected at least 0, found -1"},
-		{"no volume", `{"p":1,"t":1690000000}`, "volume: expected a value at $.v, found nothing"},
+		{"no volume", `{"p":1,"t":1690000000}`, "volume: the response lacks the field $.v"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			q := pollOnce(t, t.Context(), config.HTTPSource{
@@ -169,16 +169,16 @@ func TestBadServerIsAReasonByTheDeadline(t *testing.T) {
 		{"it hangs up", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
 			"connect: the response was truncated"},
 		{"it is broken", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusInternalServerError) },
-			"status: expected 200, found 500"},
+			"status: the reply was HTTP 500"},
 		{"it blocks the country", func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(http.StatusUnavailableForLegalReasons)
-		}, "status: expected 200, found 451, so the exchange does not serve the country of this IP address"},
+		}, "status: the reply was HTTP 451, so the exchange does not serve the country of this IP address"},
 		{"it limits the rate", func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(http.StatusTooManyRequests)
 		},
-			"ratelimit: expected 200, found 429"},
+			"ratelimit: the reply was HTTP 429"},
 		{"it has no content", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) },
-			"status: expected 200, found 204"},
+			"status: the reply was HTTP 204"},
 		{"it talks without end", func(w http.ResponseWriter, r *http.Request) {
 			for r.Context().Err() == nil {
 				if _, err := io.WriteString(w, strings.Repeat(" ", 4096)); err != nil {

@@ -98,7 +98,7 @@ func (p path) textIn(document any) (string, error) {
 			document, found = members[s.name]
 		}
 		if !found {
-			return "", fmt.Errorf("expected a value at %s, found nothing", at)
+			return "", fmt.Errorf("the response lacks the field %s", at)
 		}
 	}
 	switch v := document.(type) {

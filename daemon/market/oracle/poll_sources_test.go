@@ -53,13 +53,13 @@ func TestGatherAnswersInTheConfiguredOrderByTheDeadline(t *testing.T) {
 			fake{name: "quick", quote: Quote{Price: 4, Source: "another name"}},
 			fake{name: "broken", panic: true},
 			fake{name: "free", quote: Quote{Price: 0, Received: 5}},
-			fake{name: "down", quote: Quote{Err: "status: expected 200, found 500"}},
+			fake{name: "down", quote: Quote{Err: "status: the reply was HTTP 500"}},
 		}, 1, 2)
 		want := []Quote{
 			{Source: "slow", Price: 1}, {Source: "late", Err: "deadline"}, {Source: "deaf", Err: "deadline"},
 			{Source: "quick", Price: 4}, {Source: "broken", Err: "internal: the source panicked"},
 			{Source: "free", Received: 5, Err: "price: expected above 0, found 0"},
-			{Source: "down", Err: "status: expected 200, found 500"},
+			{Source: "down", Err: "status: the reply was HTTP 500"},
 		}
 		if !reflect.DeepEqual(quotes, want) {
 			t.Errorf("expected\n%+v\nfound\n%+v", want, quotes)

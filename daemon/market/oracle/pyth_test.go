@@ -168,15 +168,15 @@ func TestHermesIsAskedAsItsDocumentationSays(t *testing.T) {
 		{"what the URL carries stays", "?key=secret", ethUSD, "", "", ""},
 		{"a slash at the URL's end", "/", ethUSD, "", "", ""},
 		{"a token", "", ethUSD, "abc.DEF", file("token", "abc.DEF\n"), ""},
-		{"no token where one is wanted", "", ethUSD, "abc", "", "status: expected 200, found 401"},
-		{"a wrong one", "", ethUSD, "abc", file("wrong", "secret"), "status: expected 200, found 401"},
+		{"no token where one is wanted", "", ethUSD, "abc", "", "status: the reply was HTTP 401"},
+		{"a wrong one", "", ethUSD, "abc", file("wrong", "secret"), "status: the reply was HTTP 401"},
 		{"a token's file that is not there", "", ethUSD, "abc", none, "credentials: " + string(none) +
 			": expected a readable file: no such file or directory"},
 		{"an empty one", "", ethUSD, "abc", file("empty", "\n"), "credentials: " + dir +
 			"/empty: expected one line of printable characters, found 0 bytes of another form"},
 		{"one of two lines", "", ethUSD, "abc", file("lines", "secret\nsecret"), "credentials: " + dir +
 			"/lines: expected one line of printable characters, found 13 bytes of another form"},
-		{"an unknown feed", "", strings.Repeat("1", 64), "", "", "status: expected 200, found 404"},
+		{"an unknown feed", "", strings.Repeat("1", 64), "", "", "status: the reply was HTTP 404"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for _, stream := range []bool{false, true} {
@@ -219,7 +219,7 @@ func TestTokenThatWasReplacedIsTakenUp(t *testing.T) {
 		MaxConfidenceBps: 50,
 		TokenFile:        credential.File(path),
 	})
-	for _, c := range []struct{ token, want string }{{"first", "status: expected 200, found 401"}, {"second", ""}} {
+	for _, c := range []struct{ token, want string }{{"first", "status: the reply was HTTP 401"}, {"second", ""}} {
 		if err := os.WriteFile(path, []byte(c.token), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -285,7 +285,7 @@ func TestHermesLimitsTheRate(t *testing.T) {
 		}
 		s := pythSource(t, config.PythSource{URL: h.URL + "/hermes", Feed: ethUSD, MaxConfidenceBps: 50})
 		began := time.Now()
-		if q := s.Poll(t.Context(), 1, 5000); q.Err != "ratelimit: expected 200, found 429" {
+		if q := s.Poll(t.Context(), 1, 5000); q.Err != "ratelimit: the reply was HTTP 429" {
 			t.Fatalf("%+v", q)
 		}
 		q := s.Poll(t.Context(), 2, 5250)
@@ -307,16 +307,16 @@ func TestEachErrorOfHermesIsAReason(t *testing.T) {
 		status           int
 		want             string
 	}{
-		{"a question that it does not understand", "", http.StatusBadRequest, "status: expected 200, found 400"},
-		{"a token that is no longer good", "", http.StatusForbidden, "status: expected 200, found 403"},
-		{"a feed that is gone", "", http.StatusNotFound, "status: expected 200, found 404"},
-		{"an internal error", "", http.StatusInternalServerError, "status: expected 200, found 500"},
-		{"a gateway that finds nobody", "", http.StatusBadGateway, "status: expected 200, found 502"},
-		{"maintenance", "", http.StatusServiceUnavailable, "status: expected 200, found 503"},
+		{"a question that it does not understand", "", http.StatusBadRequest, "status: the reply was HTTP 400"},
+		{"a token that is no longer good", "", http.StatusForbidden, "status: the reply was HTTP 403"},
+		{"a feed that is gone", "", http.StatusNotFound, "status: the reply was HTTP 404"},
+		{"an internal error", "", http.StatusInternalServerError, "status: the reply was HTTP 500"},
+		{"a gateway that finds nobody", "", http.StatusBadGateway, "status: the reply was HTTP 502"},
+		{"maintenance", "", http.StatusServiceUnavailable, "status: the reply was HTTP 503"},
 		{"maintenance that says for how long", "1", http.StatusServiceUnavailable,
-			"ratelimit: expected 200, found 503"},
-		{"a limit that says for how long", "1", http.StatusTooManyRequests, "ratelimit: expected 200, found 429"},
-		{"a gateway's own error", "", 520, "status: expected 200, found 520"},
+			"ratelimit: the reply was HTTP 503"},
+		{"a limit that says for how long", "1", http.StatusTooManyRequests, "ratelimit: the reply was HTTP 429"},
+		{"a gateway's own error", "", 520, "status: the reply was HTTP 520"},
 		{"a page instead of an answer", "", http.StatusOK, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -441,7 +441,7 @@ func TestHermesStream(t *testing.T) {
 	eventually(t, s, "a price of the next connection", priced("104"))
 	next <- struct{}{}
 	eventually(t, s, "garbage to be said", failing("json: the JSON document is truncated"))
-	eventually(t, s, "the limit of the rate to be said", failing("ratelimit: expected 200, found 429"))
+	eventually(t, s, "the limit of the rate to be said", failing("ratelimit: the reply was HTTP 429"))
 	eventually(t, s, "another kind of answer to be said", failing("status: expected an event stream"))
 	eventually(t, s, "a price in the end", priced("105"))
 }

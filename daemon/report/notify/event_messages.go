@@ -395,7 +395,7 @@ func (n *Notifier) Stopped(l *loop.Loop, err error) {
 func (n *Notifier) leaves(s *core.State) string {
 	switch {
 	case s.Protected():
-		return n.holding(s) + " Only the exchange stop at " + n.price(s.Stop().Trigger) + " protects it now." +
+		return n.holding(s) + " Only the stop order at " + n.price(s.Stop().Trigger) + " protects it now." +
 			n.cancelAdvice(s.Open)
 	case s.Open != nil:
 		return n.holding(s) + " An order is still open, and nothing watches it now." + n.cancelAdvice(s.Open)

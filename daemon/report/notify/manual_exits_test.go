@@ -69,6 +69,6 @@ func TestOrderThatIsLeftBehindIsNamed(t *testing.T) {
 	r.Resume(&s, false)
 	r.started = true
 	r.Stopped(nil, nil)
-	r.expect("Stopped. Holding 1 ETH, bought at 2,000 USD. Only the exchange stop at 1,900 USD protects it now. " +
+	r.expect("Stopped. Holding 1 ETH, bought at 2,000 USD. Only the stop order at 1,900 USD protects it now. " +
 		"If this agent will not run again, cancel the order 3f9c at the exchange.")
 }

@@ -76,7 +76,7 @@ func (f *finding) beginning(a *alarm) Notification {
 // all.
 var endings = map[reason.Code]string{
 	reason.Paused:          "The pause has ended.",
-	reason.Flatten:         "The order to hold no position has ended.",
+	reason.Flatten:         "The request to sell everything and stop buying has ended.",
 	reason.KillSwitch:      "The kill switch is off again.",
 	reason.Quarantined:     "The quarantine has ended.",
 	reason.MaxDailyLoss:    "The daily loss limit allows buys again.",

@@ -121,7 +121,7 @@ func (n *narrator) tellFirstSignal(e *loop.TickEvent, t *core.Tick) bool {
 	case e.NextCandle().UnixMilli() <= t.Obs.MS, e.State.Strategy.Awaits(), got != nil && got.Missing != "":
 		return false // The signal is yet to come.
 	case got == nil:
-		signal = "the strategy answered the last candle before this start"
+		signal = "the strategy already decided on the latest candle in an earlier run"
 	}
 	n.toldSignal = true
 	if next != "" && !e.State.Holds() && t.Request == nil {

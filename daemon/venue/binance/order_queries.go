@@ -27,7 +27,7 @@ const (
 	maxPages = 20
 )
 
-var errStopOnHold = errors.New("the exchange does not list the stop, but has its coins on hold")
+var errStopOnHold = errors.New("the exchange does not list the stop order, but still has its coins on hold")
 
 // idOf returns the client order ID under which an order was placed.
 func idOf(x *sdk.Order) string { return strings.TrimPrefix(x.ClientOrderID, cancelPrefix) }

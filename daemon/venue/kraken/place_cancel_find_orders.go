@@ -328,7 +328,7 @@ func (d *driver) checkHolds(ctx context.Context, qty fixed.Value, open map[strin
 	if a.Held == 0 || a.Held < qty-qty%d.pair.lotStep {
 		return nil
 	}
-	return &failure{text: "the exchange does not list the stop, but has its coins on hold"}
+	return &failure{text: "the exchange does not list the stop order, but still has its coins on hold"}
 }
 
 // mayHide reports whether list has an order that could be o, but lacks o's client order ID. Such an

@@ -81,7 +81,7 @@ func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if left := v.lifeLeft(o) + venue.ListsLag; left > 0 {
 		v.conclusiveAt[o.ID] = v.now().Add(left)
 		return inconclusive(o,
-			fmt.Sprintf("%s, which is inconclusive for another %v", unlisted, left.Round(time.Second)))
+			fmt.Sprintf("%s, but it may still appear within %v", unlisted, left.Round(time.Second)))
 	}
 	return venue.OrderStatus{Result: core.NotFound, Reason: "the exchange has no such order"}
 }

@@ -68,7 +68,7 @@ func Limited(r *http.Response, body []byte) *Failure {
 		wait = DefaultWait
 	}
 	if r.StatusCode != http.StatusOK {
-		name = fmt.Sprintf("expected 200, found %d", r.StatusCode)
+		name = fmt.Sprintf("the reply was HTTP %d", r.StatusCode)
 	}
 	return &Failure{Code: RateLimit, Detail: name, After: min(max(wait, 0), LongestWait)}
 }
@@ -137,7 +137,7 @@ func StatusFailure(r *http.Response) *Failure {
 	if f := Limited(r, body); f != nil {
 		return f
 	}
-	f := &Failure{Code: Status, Detail: "expected 200, found " + statusText(r.StatusCode),
+	f := &Failure{Code: Status, Detail: "the reply was HTTP " + statusText(r.StatusCode),
 		Passing: r.StatusCode >= http.StatusInternalServerError}
 	if wait, asked := retryAfter(r.Header); asked {
 		f.Code = RateLimit

@@ -45,7 +45,7 @@ func TestRateLimitInTheBodyIsRecognized(t *testing.T) {
 		body, detail string
 	}{
 		{200, `{"error":["EGeneral:Too many requests"]}`, "EGeneral:Too many requests"},
-		{400, `{"response_code":"400.002"}`, "expected 200, found 400"},
+		{400, `{"response_code":"400.002"}`, "the reply was HTTP 400"},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(c.status)
@@ -96,7 +96,7 @@ func TestRetryDelay(t *testing.T) {
 			}))
 			defer server.Close()
 			_, clock, f := Get(t.Context(), httpx.NewClient(), server.URL, nil)
-			c.want.Detail = fmt.Sprintf("expected 200, found %d", c.status)
+			c.want.Detail = fmt.Sprintf("the reply was HTTP %d", c.status)
 			if f == nil || *f != c.want || clock == 0 {
 				t.Fatalf("expected %+v and a clock, found %+v, %d", c.want, f, clock)
 			}

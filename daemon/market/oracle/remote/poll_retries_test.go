@@ -47,9 +47,9 @@ func (s *script) Fetch(ctx context.Context, nowMS int64) (guard.Quote, *Failure)
 
 var (
 	broken  = &Failure{Code: Connect, Detail: "connection reset by peer", Passing: true}
-	down    = &Failure{Code: Status, Detail: "expected 200, found 404"}
+	down    = &Failure{Code: Status, Detail: "the reply was HTTP 404"}
 	unsure  = &Failure{Code: Confidence, Detail: "too wide", Responded: true}
-	later   = &Failure{Code: RateLimit, Detail: "expected 200, found 429", After: 7 * time.Second}
+	later   = &Failure{Code: RateLimit, Detail: "the reply was HTTP 429", After: 7 * time.Second}
 	forever = line{takes: time.Hour}
 )
 

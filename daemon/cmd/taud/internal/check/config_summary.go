@@ -78,7 +78,7 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 		lines = append(lines, underTopic("a lost disk", []string{
 			"loses the record of every trade, because spec.ledger.archive is not set",
 			"on a host, the agent also forgets its position and its losses, unless you restore a backup",
-			"in a cluster, only an exchange stop guards the position until you run kubectl tau recover",
+			"in a cluster, only a stop order at the exchange guards the position until you run kubectl tau recover",
 		})...)
 	}
 	lines = append(lines, underTopic("burn", burnTerms(&c.Params))...)
