@@ -292,4 +292,10 @@ func TestStrategyOnADeadNodeGetsAnotherPod(t *testing.T) {
 	if diff := cmp.Diff([]int32{0, 1, 1}, got); diff != "" {
 		t.Errorf("ordinals (-want +got):\n%s", diff)
 	}
+	w.settle()
+	service := &corev1.Service{}
+	w.must(w.c.Get(w.ctx, w.key(strategyName), service))
+	if pod := service.Spec.Selector[appsv1.StatefulSetPodNameLabel]; pod != strategyName+"-1" {
+		t.Errorf("want the Service to select the new pod, got %q", pod)
+	}
 }

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
@@ -78,9 +79,13 @@ func (a *applier) strategy(ctx context.Context) status.Result {
 	if !complete {
 		return a.scale(ctx, s.StatefulSet, a.plan.Replicas)
 	}
+	pod := desired.StrategyName(td.Name) + "-0"
+	if s.StatefulSet != nil {
+		pod = podKey(s.StatefulSet).Name // moveStrategy may have raised the ordinal
+	}
 	done := status.Join(
 		applyChild(ctx, a, s.NetworkPolicy, desired.BuildStrategyNetworkPolicy(td)),
-		applyChild(ctx, a, s.Service, desired.BuildStrategyService(td, wanted)))
+		applyChild(ctx, a, s.Service, desired.BuildStrategyService(td, wanted, pod)))
 	if done.Err != nil { // no pod starts without its NetworkPolicy
 		return status.Join(done, a.scale(ctx, s.StatefulSet, min(a.plan.Replicas, plan.Replicas(s.StatefulSet))))
 	}
@@ -107,5 +112,20 @@ func (a *applier) moveStrategy(ctx context.Context) status.Result {
 	if err := a.Client.Get(ctx, podKey(set), pod); err != nil || !a.observed.Stranded(pod) {
 		return failed(client.IgnoreNotFound(err))
 	}
-	return a.patchSpec(ctx, set, fmt.Sprintf(`{"ordinals":{"start":%d}}`, ordinal(set)+1))
+	next := ordinal(set) + 1
+	return status.Join(a.selectStrategyPod(ctx, fmt.Sprint(set.Name, "-", next)),
+		a.patchSpec(ctx, set, fmt.Sprintf(`{"ordinals":{"start":%d}}`, next)))
+}
+
+// selectStrategyPod points the strategy's Service at a pod. It does not leave that to the next
+// apply, because the Service is not applied while the daemon's pod has an earlier template.
+func (a *applier) selectStrategyPod(ctx context.Context, pod string) status.Result {
+	service := a.observed.Strategy.Service
+	if service == nil {
+		return status.Result{}
+	}
+	patch := fmt.Appendf(nil, `{"spec":{"selector":{%q:%q}}}`, appsv1.StatefulSetPodNameLabel, pod)
+	err := a.Client.Patch(ctx, service.DeepCopy(), client.RawPatch(types.MergePatchType, patch),
+		client.FieldOwner(FieldOwner), client.DisableReadYourWritesConsistency)
+	return wrote(client.IgnoreNotFound(err), "point Service %s at pod %s", service.Name, pod)
 }

@@ -203,14 +203,15 @@ func BuildStrategyStatefulSet(
 //
 // The Service also publishes a pod that is not ready. The pod may connect to nothing, so an
 // injected sidecar may never become ready, while the strategy works.
-func BuildStrategyService(td *v1alpha1.TauDaemon, a *Agent) *applycore.ServiceApplyConfiguration {
+// So it selects the current pod by name, and neither a trial pod nor a pod on a dead node.
+func BuildStrategyService(td *v1alpha1.TauDaemon, a *Agent, pod string) *applycore.ServiceApplyConfiguration {
 	return applycore.Service(StrategyName(td.Name), td.Namespace).
 		WithLabels(Labels(td.Name)).
 		WithOwnerReferences(owner(td)).
 		WithSpec(applycore.ServiceSpec().
 			WithSelector(strategySelector(td)).
 			WithSelector(a.revision()).
-			WithSelector(map[string]string{appsv1.StatefulSetPodNameLabel: StrategyName(td.Name) + "-0"}).
+			WithSelector(map[string]string{appsv1.StatefulSetPodNameLabel: pod}).
 			WithPublishNotReadyAddresses(true).
 			WithPorts(servicePort(StrategyContainerName, agentspec.StrategyPort)))
 }

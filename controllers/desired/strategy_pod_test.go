@@ -41,7 +41,7 @@ func TestStrategySharesNothingWithTheDaemon(t *testing.T) {
 	}
 	encoded, err := yaml.Marshal([]any{
 		desired.BuildStrategyStatefulSet(td, agent, 1),
-		desired.BuildStrategyService(td, agent),
+		desired.BuildStrategyService(td, agent, td.Name+"-strategy-0"),
 		desired.BuildStrategyNetworkPolicy(td),
 	})
 	if err != nil {
