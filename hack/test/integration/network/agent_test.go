@@ -41,8 +41,8 @@ const (
 	maxAge = 3 * time.Second
 	// beat is the time between two ticks, in which the streams get the new price.
 	beat = 300 * time.Millisecond
-	// patience is how many ticks a test waits for something that must happen.
-	patience = int(time.Minute / beat)
+	// patience is how long a test waits for something that must happen.
+	patience = 2 * time.Minute
 )
 
 const agentConfig = configtest.Eager + configtest.Live + `
@@ -201,6 +201,18 @@ func (d *trader) moveMarket() {
 	time.Sleep(beat)
 }
 
+// await ticks until done returns true. Its limit is a time, because a tick on a bad network can take
+// ten seconds: with a limit in ticks, a failure would be reported only after half an hour.
+func (d *trader) await(what string, done func() bool) {
+	d.T.Helper()
+	for end := time.Now().Add(patience); time.Now().Before(end); d.Tick(1) {
+		if done() {
+			return
+		}
+	}
+	d.Until(fmt.Sprintf("%s, after a wait of %v,", what, patience), 1, done) // fails with the agent's state
+}
+
 func (d *trader) held() bool    { return d.Holding() && d.settled() }
 func (d *trader) flat() bool    { return d.Flat() && d.State().Exit == "" }
 func (d *trader) settled() bool { return d.State().Open == nil }
@@ -214,9 +226,9 @@ func (d *trader) well() bool {
 func (d *trader) tradesAgain() {
 	d.T.Helper()
 	d.market.setCalm(false)
-	d.Until("the end of the quarantine", patience, func() bool { d.Acknowledge(); return !d.State().Quarantine.Active })
+	d.await("the end of the quarantine", func() bool { d.Acknowledge(); return !d.State().Quarantine.Active })
 	before := len(d.exchange.Orders())
-	d.Until("another trade", patience, func() bool { return len(d.exchange.Orders()) > before && d.settled() })
+	d.await("another trade", func() bool { return len(d.exchange.Orders()) > before && d.settled() })
 }
 
 // wantQuarantine checks that the first quarantine after tick n has code among its causes.
@@ -239,7 +251,7 @@ func (d *trader) wantQuarantine(code core.Code, n uint64) {
 func (d *trader) reconcile() {
 	d.T.Helper()
 	d.Lease.Command.Flatten = true
-	d.Until("a flat position", patience, d.flat)
+	d.await("a flat position", d.flat)
 	d.Stop()
 	books := venuetest.KrakenBooks(d.exchange, val("1"))
 	books.Check(d.Agent)

@@ -93,9 +93,9 @@ func TestOrderIsNeitherSentTwiceNorLostOnABadNetwork(t *testing.T) {
 
 func (tr *disruption) happen(d *trader, side core.Side, killed bool) {
 	d.T.Helper()
-	d.Until("a good start", patience, d.well)
+	d.await("a good start", d.well)
 	if side == core.Sell {
-		d.Until("a position", patience, func() bool { return d.held() && d.well() })
+		d.await("a position", func() bool { return d.held() && d.well() })
 	}
 	told := len(d.Outcomes())
 	atExchange := len(d.exchange.Orders())
@@ -104,7 +104,7 @@ func (tr *disruption) happen(d *trader, side core.Side, killed bool) {
 	} else {
 		d.OnNextOrder(side, func(core.Action) { tr.leaving(d.kraken) })
 	}
-	d.Until("an outcome", patience, func() bool { return len(d.Outcomes()) > told })
+	d.await("an outcome", func() bool { return len(d.Outcomes()) > told })
 	first := d.Outcomes()[told]
 	if tr.reason == core.OrderRejected {
 		if !first.Result.Final() || len(first.Fills) > 0 || d.State().Quarantine.Active && side == core.Buy {
@@ -122,9 +122,9 @@ func (tr *disruption) happen(d *trader, side core.Side, killed bool) {
 	if tr.arrives {
 		late := func(line string) bool {
 			return strings.HasPrefix(line, "AddOrder ") && strings.Contains(line, first.ID) &&
-				strings.HasSuffix(line, " EService:Deadline elapsed")
+				strings.HasSuffix(line, " EGeneral:Invalid arguments:deadline")
 		}
-		d.Until("its arrival after its deadline", patience, func() bool {
+		d.await("its arrival after its deadline", func() bool {
 			return slices.ContainsFunc(d.exchange.Log(), late)
 		})
 	}
@@ -132,8 +132,8 @@ func (tr *disruption) happen(d *trader, side core.Side, killed bool) {
 		d.T.Errorf("expected the exchange to have it %t, found %d orders", tr.accepted != nil, n)
 	}
 	d.kraken.Heal()
-	d.Until("the exchange's word", patience, d.settled)
-	d.Until("a flat position", patience, d.flat)
+	d.await("the exchange's word", d.settled)
+	d.await("a flat position", d.flat)
 	d.tradesAgain()
 	d.reconcile()
 }

@@ -46,10 +46,10 @@ func TestSourcesOnABadNetwork(t *testing.T) {
 		for _, alone := range []string{"http", "poll", "stream"} {
 			t.Run(c.name+", of "+alone+" first", func(t *testing.T) {
 				d := startTrader(t)
-				d.Until("a good start", patience, d.well)
+				d.await("a good start", d.well)
 				begun := d.State().Tick
 				c.do(d.sources[alone])
-				d.Until("a quorum of the other two", patience, func() bool {
+				d.await("a quorum of the other two", func() bool {
 					return d.LastTick().Facts.Fresh.Quorum == 2
 				})
 				d.Tick(4)
@@ -60,9 +60,9 @@ func TestSourcesOnABadNetwork(t *testing.T) {
 					}
 				}
 
-				d.Until("a flat position", patience, d.flat)
+				d.await("a flat position", d.flat)
 				d.market.setCalm(true) // only the fault may end the next position
-				d.Until("a position", patience, func() bool { return d.held() && !d.State().Quarantine.Active })
+				d.await("a position", func() bool { return d.held() && !d.State().Quarantine.Active })
 				since := d.State().Tick
 				for _, name := range d.names {
 					if name != alone {
@@ -70,7 +70,7 @@ func TestSourcesOnABadNetwork(t *testing.T) {
 					}
 				}
 				time.Sleep(maxAge) // so that no earlier price is still fresh
-				d.Until("the exit", patience, func() bool {
+				d.await("the exit", func() bool {
 					return slices.Contains(d.Anomalies(since), core.OracleStale) && d.flat()
 				})
 				d.wantQuarantine(core.OracleStale, since)
@@ -95,7 +95,7 @@ func TestSourcesOnABadNetwork(t *testing.T) {
 				for _, l := range d.sources {
 					l.Heal()
 				}
-				d.Until("all sources again", patience, func() bool {
+				d.await("all sources again", func() bool {
 					return d.LastTick().Facts.Fresh.Quorum == len(d.names)
 				})
 				d.tradesAgain()
