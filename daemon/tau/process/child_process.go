@@ -288,4 +288,8 @@ var (
 
 func plain(b []byte) string { return strings.ToValidUTF8(string(colour.ReplaceAll(b, nil)), "\uFFFD") }
 
-func reportsError(line string) bool { return wordError.MatchString(line) }
+// reportsError searches for the letters first, because the expression is slow, and the binary can't
+// finish its tick until its output has been read.
+func reportsError(line string) bool {
+	return strings.Contains(line, "Error") && wordError.MatchString(line)
+}
