@@ -34,10 +34,14 @@ func recoverCommand(p *plugin) *cobra.Command {
 			say := func(text string) { fmt.Fprintf(c.ErrOrStderr(), "%s: %s.\n", name, text) }
 			deadline := time.Now().Add(patience)
 			old, err := p.deleteLostClaim(c.Context(), name, say)
-			if err != nil {
+			switch {
+			case errors.Is(err, errVolumeInUse):
+				say(err.Error()) // This is no failure, because an earlier run may have recovered the agent.
+			case err != nil:
 				return fmt.Errorf("%s: %w", name, err)
+			default:
+				say("waiting for a daemon on the new volume, which starts once the old daemon can no longer trade")
 			}
-			say("waiting for a daemon on the new volume, which starts once the old daemon can no longer trade")
 			td, err := p.awaitNewLedger(c.Context(), name, old, patience, say)
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
@@ -87,6 +91,11 @@ func (p *plugin) claim(ctx context.Context, td *v1alpha1.TauDaemon) (found *core
 	return found, client.IgnoreNotFound(err)
 }
 
+// errVolumeInUse means that a daemon seems to run on the volume. Its last report outlives a failed
+// node for a while, so the user must not take the state Running for a recovery.
+var errVolumeInUse = errors.New("nothing was changed, because the daemon was running at its last report. " +
+	"If its node has only just failed, run this command again in a minute")
+
 // deleteLostClaim deletes the claim of a deleted node, and returns its UID. It returns "" if the
 // ledger's claim is gone already, and an error if the ledger may still be on it.
 func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(string)) (types.UID, error) {
@@ -111,8 +120,10 @@ func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(stri
 		}
 		say(fmt.Sprintf("deleted PersistentVolumeClaim %s of the deleted node %s", claim.Name, node))
 		return claim.UID, nil
-	case desired.LostLedger(td, claim), td.Status.Ledger == nil, ticking(td) && showsReport(td):
-		return "", nil // The claim is new, or no ledger is known on it, or a daemon runs on it.
+	case desired.LostLedger(td, claim), td.Status.Ledger == nil:
+		return "", nil // The claim is new, or no ledger is known on it.
+	case ticking(td) && showsReport(td):
+		return "", errVolumeInUse
 	case apierrors.IsForbidden(err):
 		return "", fmt.Errorf("can't check that the node is gone (%w). %s", err, manualSteps)
 	case err != nil:

@@ -98,6 +98,14 @@ func TestRecoverDeletesOnlyTheClaimOfADeletedNode(t *testing.T) {
 	}
 }
 
+func TestRecoverOfAReportingAgentSaysThatNothingWasChanged(t *testing.T) {
+	td := live("eth", 0)
+	td.Status.Ledger = quarantined().Status.Ledger
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: named("eth-taud")}
+	claim.UID = "old"
+	expect(t, clusterOf(t, interceptor.Funcs{}, td, claim), "recover eth --wait=20s", true, "nothing was changed")
+}
+
 func TestRejectedLedgerIsNeitherResumedNorSaidToBe(t *testing.T) {
 	unexpected := func(*v1alpha1.TauDaemon) { t.Error("expected no command, found one") }
 	out, err := run(t, unexpected, []client.Object{newOrigin()}, "status", "eth")
