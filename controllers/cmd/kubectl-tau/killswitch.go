@@ -121,8 +121,9 @@ func (p *plugin) policy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
 	policy := &v1alpha1.RiskPolicy{}
 	err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: v1alpha1.RiskPolicyName}, policy)
 	if apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("namespace %q has no RiskPolicy, and so no kill switch; "+
-			"kubectl tau pause --all stops its agents' buys, and kubectl tau flatten --all also sells", p.namespace)
+		return nil, fmt.Errorf("namespace %q has no RiskPolicy, and so no kill switch. "+
+			"Use -n if you meant another namespace. Without a policy, kubectl tau pause --all stops "+
+			"the agents' buys, and kubectl tau flatten --all also sells", p.namespace)
 	}
 	return policy, err
 }

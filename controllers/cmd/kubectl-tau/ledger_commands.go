@@ -102,6 +102,9 @@ func (p *plugin) backup(c *cobra.Command, name, folder string) (*verified, error
 	if _, err := os.Lstat(folder); err == nil {
 		return nil, fmt.Errorf("FOLDER %s already exists; choose a new name", folder)
 	}
+	if _, err := os.Stat(filepath.Dir(folder)); err != nil {
+		return nil, err // A later error would name the temporary folder, which the user never typed.
+	}
 	temporary := folder + ".unverified-" + rand.Text()[:8]
 	found, err := p.check(c, name, temporary)
 	if err == nil {
