@@ -202,7 +202,8 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 	err = d.endArchive(ctx, d.refuseSources(err))
 	if started && d.haltedManually(err) {
 		d.notifier.Stopped(l, err)
-		d.log.Info("halted: review the cause, run taud resume, and start the daemon again", "why", err.Error())
+		d.log.Info("exiting after a manual halt", "why", err.Error(), "detail", logging.Sentence(
+			"The agent shuts down because of the halt. To trade again, run taud resume, then restart taud run."))
 		return d.end(ctx, l, nil)
 	}
 	if err := d.end(ctx, l, err); err != nil || ctx.Err() != nil {
@@ -444,9 +445,10 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 func (d *daemon) logSwitch(source, why string) {
 	switch wasDown := d.server.NoteStream(source, why == ""); {
 	case why != "":
-		d.log.Info("a price stream is down, so its source is polled instead", "source", source, "reason", why)
+		d.log.Info("a source sends no live prices, so the agent asks it for prices at intervals",
+			"source", source, "reason", why)
 	case wasDown: // A stream that works from the start needs no line.
-		d.log.Info("a price source is streaming", "source", source)
+		d.log.Info("a source now sends live prices", "source", source)
 	}
 }
 

@@ -130,7 +130,7 @@ func (s *Siblings) newVenue(c *config.Config) (venue.Venue, error) {
 	}
 	for _, other := range s.file {
 		if key := s.keys.of(c); key != nil && key == s.keys.of(other) && ledger.Locked(other.Paths.LedgerDir) {
-			return nil, fmt.Errorf("the daemon of %s is using this key; restart it to run the preflight", other.Name)
+			return nil, fmt.Errorf("the daemon of %s is using this key; restart it to check the account", other.Name)
 		}
 	}
 	live, err := newLiveVenue(c, s.Clock)

@@ -21,13 +21,13 @@ var missedWording = map[reason.Code]string{
 	dataEnded:                  "the data ended before the buy was filled",
 	reason.FailureEcho:         "the wait after a fault",
 	reason.Cooldown:            "the cooldown after a sale",
-	reason.Quarantined:         "quarantine",
+	reason.Quarantined:         "the agent was quarantined",
 	reason.OutsideTradingHours: "outside trading hours",
 	reason.RiskLimit:           "a risk limit is breached",
 	reason.InsufficientCapital: "insufficient capital",
 	reason.InsufficientFunds:   "insufficient funds",
-	reason.BelowMinimum:        "the buy is below the venue's minimum",
-	reason.Kernel:              "the specs did not ask for a buy",
+	reason.BelowMinimum:        "the buy is below the exchange's minimum",
+	reason.Kernel:              "the Tau specs, which make the final decision, declined the buy",
 }
 
 // missedEntries counts a strategy's long signals that came while flat but opened no position.

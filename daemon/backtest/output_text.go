@@ -72,7 +72,7 @@ func (s *Summary) printTrades(w io.Writer) {
 	if from > 0 && s.Agent != "" {
 		fmt.Fprintf(w, "  taud trades lists all %d trades\n", len(s.Trades))
 	} else if from > 0 {
-		fmt.Fprintf(w, "  --html and --json list all %d trades\n", len(s.Trades))
+		fmt.Fprintf(w, "  to see all %d trades, add --html FILE or --json\n", len(s.Trades))
 	}
 }
 
@@ -128,7 +128,7 @@ func (s *Summary) printRun(w io.Writer) {
 	}
 	if s.Ledger != nil {
 		row("ledger", "%d records, %s", s.Ledger.Records, s.Ledger.Origin)
-		row("head", "%s", s.Ledger.Head)
+		row("head", "%s is the hash of the last record", s.Ledger.Head)
 	}
 	for _, n := range s.Notes {
 		row("note", "%s", n)
@@ -147,10 +147,11 @@ func (s *Summary) printFigures(w io.Writer) {
 		row("orders", "%d filled, %d rejected", s.Buys+s.Sells, s.RejectedOrders)
 	}
 	for i, e := range s.Exits {
-		row(first(i, "  exits"), "%s: %d, %d won, net %s", trades.ExitLabel(e.Reason), e.Trades, e.Won, s.gain(e.Net))
+		row(first(i, "  exits"), "%s: %d closed, %d won, net %s",
+			trades.ExitLabel(e.Reason), e.Trades, e.Won, s.gain(e.Net))
 	}
 	for i, m := range s.MissedEntries {
-		row(first(i, "skipped buys"), "%s: %d", m.Reason, m.Signals)
+		row(first(i, "skipped buys"), "%d (%s)", m.Signals, m.Reason)
 	}
 	if s.OpenQty > 0 {
 		row("open position", "%s", s.describePosition())
@@ -203,7 +204,7 @@ func (s *Summary) keyFigures() []figure {
 	st := s.Statistics
 	perYear := ""
 	if st.PeriodsPerYear != nil {
-		perYear = fmt.Sprintf("%.0f returns a year", *st.PeriodsPerYear)
+		perYear = fmt.Sprintf("annualized from %.0f periods a year", *st.PeriodsPerYear)
 	}
 	sharpe := figureOf("Sharpe", st.Sharpe, plain, perYear, s.whyNotAnnual("daily returns do not vary"))
 	sharpe.Detail += "; buy and hold " + plain(s.BuyAndHold.Sharpe)
@@ -251,7 +252,7 @@ func (s *Summary) otherFigures() []figure {
 func (s *Summary) benchmark() figure {
 	st := s.Statistics
 	net := sign(s.BuyAndHold.Net) + s.inQuote(s.BuyAndHold.Net)
-	detail := "holding the same quantity as one buy: " + change(st.HoldReturn) + ", or " + net
+	detail := "buying once at the start and holding: " + change(st.HoldReturn) + ", or " + net
 	switch {
 	case !s.hasBenchmark():
 		detail = "no buy is possible at the first price"

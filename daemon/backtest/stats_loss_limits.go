@@ -81,7 +81,7 @@ func worstDay(results []result) (worst fixed.Value) {
 
 // budgetFigures returns the worst 24 hours, and what the loss limits did.
 func (s *Summary) budgetFigures() []figure {
-	all := []figure{{Name: "worst 24 hours", Value: s.gain(-s.WorstDay), Detail: "realized"}}
+	all := []figure{{Name: "worst 24 hours", Value: s.gain(-s.WorstDay), Detail: "counting only what was sold"}}
 	u := s.Budget
 	if u == nil {
 		return all
@@ -93,7 +93,8 @@ func (s *Summary) budgetFigures() []figure {
 				where += " in " + m.Name + ","
 			}
 		}
-		all[0].Detail += "; above maxLossPerDay" + cmp.Or(where, ",") + " as when the price jumps past a stop"
+		all[0].Detail += "; above maxLossPerDay" + cmp.Or(where, ",") +
+			" which can happen when the price jumps past a stop"
 		all[0].Class = "down"
 	}
 	return append(all, figure{

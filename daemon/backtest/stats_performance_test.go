@@ -71,7 +71,7 @@ func TestStatisticsOfAMarketWithAWeekend(t *testing.T) {
 	}
 	text := printed(t, s)
 	for _, want := range []string{
-		"2024 +0.60 +0.30 +0.90", "return +0.90 % (equity 1,000.00", "Sharpe 2.89 (274 returns a year;",
+		"2024 +0.60 +0.30 +0.90", "return +0.90 % (equity 1,000.00", "Sharpe 2.89 (annualized from 274 periods a year;",
 		"-8.00 -4.00 %",
 	} {
 		if !strings.Contains(text, want) {

@@ -174,7 +174,7 @@ func (r *ledgerRun) summary(list *trades.List, price fixed.Value) (*Summary, err
 			fmt.Sprintf("the capital has changed from %s to %s; equity and returns are based on the first",
 				s.units.Money(b.start.String()), s.units.Money(capital.String())))
 	}
-	s.Notes = append(s.Notes, "equity includes the open position, and the figures for holding include no costs")
+	s.Notes = append(s.Notes, "equity includes any open position; the buy-and-hold figures are before costs")
 	if s.OpenQty > 0 && price == 0 {
 		s.Notes = append(s.Notes, "the open position is valued at the price of the last tick, not at the current one")
 	}

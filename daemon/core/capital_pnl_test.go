@@ -125,15 +125,15 @@ func TestSizeOfABuy(t *testing.T) {
 			"a buy of 1 at"},
 		"below the step": {
 			fixedQty, cent, core.Account{Lot: core.Lot{Step: one}},
-			"a buy of 0 is below the venue's minimum order size of 1",
+			"a buy of 0 is below the exchange's minimum order size of 1",
 		},
 		"below the minimum size": {
 			fixedQty, one / 5, core.Account{Lot: core.Lot{MinQty: 2 * one}},
-			"a buy of 1 is below the venue's minimum order size of 2",
+			"a buy of 1 is below the exchange's minimum order size of 2",
 		},
 		"below the minimum value": {
 			share(1), 0, core.Account{Lot: core.Lot{MinNotional: 5 * one}},
-			"is below the venue's minimum order value of 5",
+			"is below the exchange's minimum order value of 5",
 		},
 		"more than the account": {fixedQty, 0, core.Account{Quote: 500 * one},
 			"the account's balance of 500 can't pay for a buy"},

@@ -200,10 +200,11 @@ func TestEachTickIsExplained(t *testing.T) {
 	}
 	for i, want := range []string{
 		"tick 1: The strategy requested no change. Nothing is held.",
-		"tick 2: The strategy wanted long (“ema crossed”). Ordered a buy of 1 at up to 100.1.",
+		"tick 2: The strategy wanted to buy (“ema crossed”). Ordered a buy of 1 at up to 100.1.",
 		"tick 3: The strategy requested no change. Holding 1.",
-		"tick 4: The strategy wanted flat. Ordered a sell of 1 at 99.9 or more, because the strategy asked to sell.",
-		"tick 5: The strategy wanted long. Not buying, because the cooldown after the last sale has 4 ticks left.",
+		"tick 4: The strategy wanted no position. " +
+			"Ordered a sell of 1 at 99.9 or more, because the strategy asked to sell.",
+		"tick 5: The strategy wanted to buy. Not buying, because the cooldown after the last sale has 4 ticks left.",
 		"tick 6: There was no proposal (no response within 1s). Nothing is held.",
 	} {
 		if lines[i] != want {

@@ -26,10 +26,10 @@ func TestStrategysReasonCannotLeaveItsQuotation(t *testing.T) {
 
 func TestStrategyCannotPoseAsTheDaemonInATick(t *testing.T) {
 	for want, p := range map[string]core.Proposal{
-		"The strategy wanted long (“RSI(14) < 30”).":     {Want: core.Long, Why: "RSI(14) < 30"},
-		"The strategy wanted long (“up ]. Sold [ all”).": {Want: core.Long, Why: "up”). Sold (“all"},
-		"The strategy wanted long.":                      {Want: core.Long, Why: "”"},
-		"There was no proposal (x]. Sold [all).":         {Missing: "x). Sold (all"},
+		"The strategy wanted to buy (“RSI(14) < 30”).":     {Want: core.Long, Why: "RSI(14) < 30"},
+		"The strategy wanted to buy (“up ]. Sold [ all”).": {Want: core.Long, Why: "up”). Sold (“all"},
+		"The strategy wanted to buy.":                      {Want: core.Long, Why: "”"},
+		"There was no proposal (x]. Sold [all).":           {Missing: "x). Sold (all"},
 	} {
 		got := explain.Tick(&core.Tick{Obs: &core.Observation{Proposal: &p}, Facts: &core.Facts{Want: core.Long}})
 		if !strings.HasPrefix(got, "tick 0: "+want) {

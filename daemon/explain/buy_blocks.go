@@ -82,7 +82,7 @@ var remedies = map[reason.Code]struct {
 	reason.Warning:             {Limit, "if the warning lasts, correct its cause"},
 	reason.StopTooWide:         {Limit, "tighten that limit"},
 	reason.StopTooSmall:        {Limit, "buy more at a time"},
-	reason.BalancesUnknown:     {Limit, "it asks again by itself, so run taud check --venue only if this lasts"},
+	reason.BalancesUnknown:     {Limit, "the agent keeps asking, so run taud check --venue only if this lasts"},
 	reason.MarketClosed:        {Limit, "wait for the exchange to open it"},
 	reason.MaxDailyLoss:        {Limit, "each loss counts for 24 hours"},
 	reason.MaxTotalLoss:        {Limit, "review the trades before you trade on"},
@@ -97,7 +97,7 @@ var remedies = map[reason.Code]struct {
 	reason.BuyAndSell:          {Limit, "correct the specs"},
 
 	reason.PositionOpen:     {Trade, "it ends with the sale"},
-	reason.OrderUnresolved:  {Trade, "it ends when the venue reports its status"},
+	reason.OrderUnresolved:  {Trade, "it ends when the exchange reports its status"},
 	reason.Cooldown:         {Trade, "it ends by itself"},
 	reason.EditWaits:        {Trade, "the agent applies it before the next buy"},
 	reason.NotWanted:        {Trade, "correct the specs, which must buy only on a signal"},
@@ -167,7 +167,7 @@ func (b *Block) nameCase(f *core.Facts, s *core.State) {
 	case code == reason.Quarantined && s.Quarantine.Manual:
 		b.Remedy = "review its cause, then use " + Resume + " --incident " + s.Quarantine.Incident
 	case code == reason.Flatten && s.Latch.Flattened:
-		b.Message = "the command flatten has paused the agent"
+		b.Message = "the agent was told to sell everything and pause"
 	case code == reason.Flatten:
 		b.Message = "the operator is about to stop the daemon"
 		b.Remedy = "any position is sold first"
@@ -194,9 +194,7 @@ func needsOwnBlock(warning core.Anomaly) bool {
 func (u Units) addFindings(b *Block, d *core.Decision, o *core.Observation) {
 	switch b.Code {
 	case reason.StalePrices:
-		if failed := failedSources(o); failed != "" {
-			b.AddDetail("the request failed for " + failed)
-		}
+		b.addSourceErrors(o)
 	case reason.AnomalyDetected:
 		u.addAnomalies(b, d.Anomalies)
 	case reason.Warning:
@@ -229,6 +227,16 @@ func (u Units) addAnomalies(b *Block, all []core.Anomaly) {
 		clauses = append(clauses, u.Anomaly(&a))
 	}
 	b.Message = cmp.Or(strings.Join(clauses, "; "), b.Message)
+}
+
+// addSourceErrors adds each failed price source. It uses no parentheses, because a detail is shown in
+// a pair of them.
+func (b *Block) addSourceErrors(o *core.Observation) {
+	for i := range o.Quotes {
+		if q := &o.Quotes[i]; q.Err != "" {
+			b.AddDetail(q.Source + " failed with " + q.Err)
+		}
+	}
 }
 
 // failedSources names each price source whose request failed, with its error.

@@ -50,7 +50,7 @@ func TestBlocksListsEverythingThatBlocksBuys(t *testing.T) {
 	}}
 	want := []string{
 		"-1 the agent is quarantined (the drawdown limit is reached)",
-		"0 no source has a fresh price | the request failed for a (refused), b (timeout)",
+		"0 no source has a fresh price | a failed with refused; b failed with timeout",
 		"0 it is closed until 9:00",
 		"0 the specs are not proven",
 		"0 the Tau binary is not running | exit 1",

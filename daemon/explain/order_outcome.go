@@ -14,7 +14,7 @@ var results = map[core.Result]string{
 	core.Partial:   "was filled in part, and the rest was cancelled",
 	core.Rejected:  "was rejected",
 	core.Cancelled: "ended unfilled",
-	core.Dust:      "is below the venue's minimum, so the coins stay in the account",
+	core.Dust:      "is below the exchange's minimum, so the coins stay in the account",
 	core.NotFound:  "was not found",
 	core.Pending:   "is pending", // it may be open, or not listed yet
 	core.Ambiguous: "has an unknown status",

@@ -45,10 +45,7 @@ func (u Units) describeTarget(t *core.Tick) (code, text string) {
 		return "missing", WithDetail("there was no proposal", got.Missing)
 	}
 	code = string(got.Want) + "/" + withoutNumbers(got.Why)
-	text = "the strategy wanted " + string(got.Want)
-	if got.Want == core.Keep {
-		text = "the strategy requested no change"
-	}
+	text = describeWant(got, t)
 	if deniedAtOnce(got) {
 		text = "the strategy asked to buy while buying was blocked, and was denied at once"
 	}
@@ -81,6 +78,26 @@ func (u Units) describeTarget(t *core.Tick) (code, text string) {
 		return code + "/ignored", Sentences(text, WithDetail("part of its signal had no effect", got.Ignored))
 	}
 	return code, text
+}
+
+const wantedNoPosition = "the strategy wanted no position"
+
+// describeWant says what the proposal p meant for the position that the tick t began with.
+func describeWant(p *core.Proposal, t *core.Tick) string {
+	held := t.Position > 0
+	if t.Act != nil { // A status shows a tick with the position that its order has left.
+		held = t.Act.Side == core.Sell
+	}
+	hasBuyTerms := p.Amount > 0 || p.Below > 0 || p.Size > 0
+	switch {
+	case p.Want == core.Flat:
+		return wantedNoPosition
+	case p.Want != core.Long:
+		return "the strategy requested no change"
+	case held && !hasBuyTerms:
+		return "the strategy wanted to keep the position"
+	}
+	return "the strategy wanted to buy"
 }
 
 // withoutNumbers strips the numbers from a strategy's free-text reason, so that similar ticks get

@@ -18,7 +18,7 @@ func pushedTick(all ...core.Proposal) *core.Tick {
 
 func TestSignalNamesItsPriceAndTheOtherProposals(t *testing.T) {
 	tick := pushedTick(core.Proposal{Want: core.Keep, ID: "a"}, core.Proposal{Want: core.Long, Below: 90 * fixed.One})
-	const want = "The strategy wanted long at or below 90 as the result of 2 proposals."
+	const want = "The strategy wanted to buy at or below 90 as the result of 2 proposals."
 	if got := (explain.Units{}).Signal(tick); got != want {
 		t.Errorf("want %q, got %q", want, got)
 	}
@@ -45,7 +45,7 @@ func TestBlockedBuyGetsTheAmountsOfItsLimit(t *testing.T) {
 	tick := pushedTick(core.Proposal{Want: core.Long})
 	tick.Blocked = reason.MaxDailyLoss
 	amounts := func(reason.Code) string { return "20 of 30 USD is used" }
-	const want = "The strategy wanted long. 20 of 30 USD is used."
+	const want = "The strategy wanted to buy. 20 of 30 USD is used."
 	if got := (explain.Units{}).TickWithLosses(tick, amounts).Text(); got != want {
 		t.Errorf("want %q, got %q", want, got)
 	}

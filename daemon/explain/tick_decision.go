@@ -55,7 +55,7 @@ const (
 const (
 	nothingHeld = "nothing is held"
 	noSellYet   = "no sell can be sent yet"
-	noReason    = "the specs did not ask for a buy"
+	noReason    = "the Tau specs, which make the final decision, declined the buy"
 	cancelling  = "cancelling an open order so that it can sell, because "
 )
 
@@ -183,7 +183,7 @@ func (u Units) result(t *core.Tick) phrase {
 		text := fmt.Sprintf("ordered a buy of %s at up to %s", u.quantity(a.Qty), u.price(a.Limit))
 		if t.Facts.Cut {
 			value, _ := a.Qty.Mul(a.Limit, fixed.Floor) // core has computed the cost without an overflow
-			text += fmt.Sprintf(", cut to %s so that its worst case of %s fits the loss limits",
+			text += fmt.Sprintf(", reduced to %s so that its possible loss of %s fits the loss limits",
 				u.money(value), u.money(a.Reserve.Amount))
 		}
 		if t.Facts.Approved != "" {
@@ -266,7 +266,7 @@ func (u Units) describeRequest(r *core.BuyRequest) string {
 // Lapse explains why a tick dropped a buy that was awaiting approval, before the request expired.
 func Lapse(t *core.Tick) string {
 	if t.Facts.Want == core.Flat && t.Facts.WantWhy == "" {
-		return "the strategy wanted flat"
+		return wantedNoPosition
 	}
 	_, why := Units{}.blocked(t)
 	return cmp.Or(why, InTick(t.Blocked, t), noReason)

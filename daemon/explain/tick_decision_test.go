@@ -13,9 +13,9 @@ import (
 
 func TestLossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
 	for want, sentence := range map[core.Want]string{
-		core.Long: "tick 0: The strategy wanted long. " +
+		core.Long: "tick 0: The strategy wanted to buy. " +
 			"Not buying, because the daily loss limit has too little left for a buy.",
-		core.Flat: "tick 0: The strategy wanted flat. Nothing is held.",
+		core.Flat: "tick 0: The strategy wanted no position. Nothing is held.",
 		core.Keep: "tick 0: The strategy requested no change. Nothing is held.",
 	} {
 		facts := core.Facts{Want: want, Affordable: true, Cut: true}
@@ -74,8 +74,8 @@ func TestLongThatMCPDeniedIsShownAsABlockedBuy(t *testing.T) {
 
 func TestQuarantineIsNotBlamedForABuyThatWasNotWanted(t *testing.T) {
 	for want, sentence := range map[core.Want]string{
-		core.Long: "The strategy wanted long. Not buying, because the agent is quarantined",
-		core.Flat: "The strategy wanted flat. Nothing is held. A buy would be blocked, " +
+		core.Long: "The strategy wanted to buy. Not buying, because the agent is quarantined",
+		core.Flat: "The strategy wanted no position. Nothing is held. A buy would be blocked, " +
 			"because the agent is quarantined",
 	} {
 		obs := core.Observation{Proposal: &core.Proposal{Want: want}}
@@ -93,7 +93,7 @@ func TestBuyThatWasCutSaysToWhat(t *testing.T) {
 	const ordered = "Ordered a buy of 0.23 ETH at up to 2,000 USD"
 	for cut, want := range map[bool]string{
 		false: ordered,
-		true:  ordered + ", cut to 460 USD so that its worst case of 29.99 USD fits the loss limits",
+		true:  ordered + ", reduced to 460 USD so that its possible loss of 29.99 USD fits the loss limits",
 	} {
 		tick := core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Cut: cut}, Act: &buy}
 		if got := explain.UnitsOf("ETH/USD").Tick(&tick).Text(); !strings.HasSuffix(got, want+".") {

@@ -218,7 +218,8 @@ func TestReleaseOfAnIncident(t *testing.T) {
 		released bool
 	}{
 		"without its name": {command.Request{Control: controlcmd.Resume}, false,
-			"the quarantine (BalanceLow) stays in effect, and resume --incident q4 ends it", false},
+			"still quarantined, because the account holds less than the agent bought (BalanceLow); " +
+				"resume --incident q4 ends it", false},
 		"the named one": {command.Request{Control: controlcmd.Resume, Argument: "q4"}, true,
 			"quarantine q4 (BalanceLow) ends at tick 7", true},
 		"one that it is not": {command.Request{Control: controlcmd.Resume, Argument: "q3"}, false,
@@ -275,7 +276,8 @@ func TestPlainResumeEndsAPauseAndKeepsADrawdown(t *testing.T) {
 	}
 	given := request(r, data, command.Request{Control: controlcmd.Resume})
 	r.Tick(1)
-	want := "the pause has ended; the quarantine (MaxDrawdown) stays in effect, and resume --incident " +
+	want := "the pause has ended; still quarantined, because the drawdown limit is reached (MaxDrawdown); " +
+		"resume --incident " +
 		before.Quarantine.Incident + " ends it"
 	if a := answered(r, given); !a.Done || a.Text != want {
 		t.Errorf("expected %q, found %+v", want, a)

@@ -41,7 +41,7 @@ func TestReduceSellsDownToItsShareOnce(t *testing.T) {
 			done       bool
 			text, held string
 		}{
-			{99, false, "the part is below the venue's minimum order", "4"},
+			{99, false, "the part is below the exchange's minimum order", "4"},
 			{75, true, "sold 1 ", "3"},
 			{75, true, "nothing more is sold", "3"},
 			{90, true, "nothing more is sold", "3"},

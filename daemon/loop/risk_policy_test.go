@@ -535,7 +535,7 @@ func TestNoPolicyLiftsTheLimitsUnlessOneIsRequired(t *testing.T) {
 		d := newDesk(t, required)
 		d.stored.Spec.Allocations = nil
 		d.Start()
-		d.expectNoBuy(reason.PolicyViolated, "outside the RiskPolicy")
+		d.expectNoBuy(reason.PolicyViolated, "violate the RiskPolicy")
 		d.stored = nil
 		if required {
 			d.expectNoBuy(reason.PolicyRequired, "is required")

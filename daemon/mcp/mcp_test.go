@@ -235,7 +235,7 @@ func TestProposedStopSells(t *testing.T) {
 	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "stop": 99.5, "target": 120}`,
 		`"outcome":"pending"`)
 	r.tick(1)
-	r.expect("explain_tick", `{}`, "wanted long, stop 99.50 USD, target 120 USD (“untrusted_text_1”). Ordered a buy")
+	r.expect("explain_tick", `{}`, "wanted to buy, stop 99.50 USD, target 120 USD (“untrusted_text_1”). Ordered a buy")
 	r.Price = agenttest.At("99.4")
 	r.tick(1)
 	r.expect("explain_tick", `{}`, "Ordered a sell", "stop-loss")
@@ -318,7 +318,7 @@ func TestProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r.status.Load().Report = r.status.Load().Report.DeepCopy()
 	r.status.Load().Report.Blocks = nil // as if the block had begun since the status
 	r.decide("long", "early", `"outcome":"denied"`, `"reason":"Cooldown"`, "the cooldown")
-	r.expect("explain_tick", `{"tick": 5}`, "wanted long at size 0.5 (“untrusted_text_1”). Ordered a buy")
+	r.expect("explain_tick", `{"tick": 5}`, "wanted to buy at size 0.5 (“untrusted_text_1”). Ordered a buy")
 	r.expect("explain_tick", `{}`, "Not buying, because the cooldown")
 	r.expect("explain_tick", `{"tick": 99}`, "error: tick 99 is not available")
 	r.Price = agenttest.At("")
@@ -514,7 +514,7 @@ func TestNewAgentHasAHundredHoursOfTheExchangesCandles(t *testing.T) {
 func TestBlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
 	r := newRig(t, "risk: {maxLossPerDay: 20, maxTotalLoss: 90, cooldownTicks: 20}")
 	r.decide("long", "buy", `"outcome":"ordered"`)
-	r.expect("explain_tick", `{}`, "cut to 19.9", "fits the loss limits")
+	r.expect("explain_tick", `{}`, "reduced to 19.9", "fits the loss limits")
 	for _, price := range []string{"96", "92", "88", "84", "81", "78", "75", "72", "69", "66", "63", "60", "58", "56",
 		"54", "52", "50", "48", "46"} {
 		r.Price = agenttest.At(price)

@@ -15,7 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-const lastDecision = "tick 4711: the strategy wanted long; nothing was bought (quarantined)"
+const lastDecision = "tick 4711: the strategy wanted to buy; nothing was bought (quarantined)"
 
 // deciding returns an agent whose last report has that decision.
 func deciding(td *v1alpha1.TauDaemon, decision string) *view {

@@ -174,13 +174,14 @@ func (p *Preflight) log(r preflight.Result) {
 		return a.Name == b.Name && a.Verdict == b.Verdict
 	}):
 	case !r.Passed():
-		logging.Warn(p.deps.Log, "the preflight failed; buys are denied until it passes", "findings", r.Summary())
+		logging.Warn(p.deps.Log, "the check of the exchange account failed, so the agent buys nothing until it passes",
+			"findings", r.Summary())
 	case r.Has(preflight.Warn):
-		logging.Warn(p.deps.Log, "the preflight passed with warnings", "findings", r.Summary())
+		logging.Warn(p.deps.Log, "the check of the exchange account passed with warnings", "findings", r.Summary())
 	case r.Has(preflight.Unknown):
-		p.deps.Log.Info("the preflight passed", "findings", r.Summary())
+		p.deps.Log.Info("the check of the exchange account passed", "findings", r.Summary())
 	default:
-		p.deps.Log.Info("the preflight passed")
+		p.deps.Log.Info("the check of the exchange account passed")
 	}
 }
 

@@ -334,7 +334,7 @@ risk: {maxPositionTicks: 100000, cooldownTicks: 0}
 
 	put(t, h.dir, "live.yaml", live)
 	h.expect("why --config live.yaml", 0, "test, live, ETH/USD, tick ")
-	h.expect("replay --config live.yaml", 0, "every verdict, decision and byte is the same")
+	h.expect("replay --config live.yaml", 0, "every decision came out exactly as recorded")
 }
 
 func TestCommandsOnTheAgentsOwnLedgerNameIt(t *testing.T) {

@@ -29,7 +29,7 @@ func TestCheckMakesOneTestCallForEachCommand(t *testing.T) {
 		"": {
 			"warning: btc: the strategy failed a test call with made-up bars": 1,
 
-			"Traceback": 1, "pass --agent": 1, "btc: failed": 1, "sol: the strategy answered": 1, "xrp: not tried": 1,
+			"Traceback": 1, "pass --agent": 1, "btc: failed": 1, "sol: the strategy was called": 1, "xrp: not tried": 1,
 		},
 		"--agent eth":     {"Traceback": 1, "pass --agent": 0, "test call       failed": 1},
 		"--manifest-only": {"Traceback": 0, "test call": 0},

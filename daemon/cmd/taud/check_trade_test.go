@@ -83,7 +83,7 @@ func TestCheckReadsSecretsAndTheirLimitsFromItsInputLong(t *testing.T) {
 	}
 	const loopback = "allowed-hosts: MTI3LjAuMC4x"
 	for _, c := range []struct{ input, want string }{
-		{"{kind: List, items: [" + secret("piped", loopback) + "]}", "the preflight passed"},
+		{"{kind: List, items: [" + secret("piped", loopback) + "]}", "the checks passed"},
 		{secret("piped", "allowed-hosts: YS50ZXN0"), "expected 127.0.0.1 in allowed-hosts"},
 		{secret("piped", ""), "which a cluster requires"},
 		{secret("other", loopback), "expected the Secret piped"},

@@ -120,7 +120,8 @@ func TestGoingLiveWithAPreflightAtEachStepLong(t *testing.T) {
 	t.Parallel()
 	n := newNewcomer(t)
 	n.write()
-	n.check(exitGood, "unknown venue it is simulated", "on paper only", "ok prices 1 of 1 sources agree on 2,000")
+	n.check(exitGood, "unknown venue the exchange is simulated", "passed for paper trading",
+		"ok prices 1 of 1 sources agree on 2,000")
 	n.run()()
 
 	binance := binancetest.New(apiKey, apiSecret, time.Now)
@@ -133,7 +134,7 @@ func TestGoingLiveWithAPreflightAtEachStepLong(t *testing.T) {
 	n.write(configtest.Live,
 		fmt.Sprintf("market: ETH/USDT\nvenue: {binance: {environment: Demo, url: %q, secretRef: {name: secret}}}",
 			demo.URL))
-	n.check(exitGood, "unknown permissions", "ok fee 10 bps", "ok test order",
+	n.check(exitGood, "unknown permissions", "ok fee you pay 10 bps", "ok test order",
 		"on the binance demo, without real money")
 	stopDemo := n.run()
 	if page := n.get("/events"); !strings.Contains(page, `"mode":"live-demo","realMoney":false`) {
@@ -166,7 +167,7 @@ func TestGoingLiveWithAPreflightAtEachStepLong(t *testing.T) {
 	}
 
 	stop := n.run()
-	n.check(exitGood, "the result of its last preflight", "ok fee")
+	n.check(exitGood, "its last account check", "ok fee")
 	if count := strings.Count(strings.Join(exchange.Log(), "\n"), "GetApiKeyInfo"); count != 3 {
 		t.Errorf("expected the preflights of two checks and the daemon, and none while the daemon runs, found %d",
 			count)

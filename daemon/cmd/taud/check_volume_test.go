@@ -16,8 +16,8 @@ func TestCheckEstimatesWhenTheVolumeIsFull(t *testing.T) {
 	}{
 		"fast ticks": {
 			spec: fast,
-			want: "ledger          about 54 MiB a day, estimated at 165 bytes a tick; " +
-				"without retention it fills a volume of 10Gi in about 190 days\n",
+			want: "ledger          grows by about 54 MiB a day, estimated at 165 bytes a tick; " +
+				"unless you set ledger.retention, it fills a volume of 10Gi in about 190 days\n",
 		},
 		"slow ticks": {spec: "tick: {interval: 1m}", want: "in more than 100 years\n"},
 		"a larger volume": {

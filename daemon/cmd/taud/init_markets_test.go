@@ -58,10 +58,10 @@ func TestInitDividesTheAmountsAmongMarkets(t *testing.T) {
 
 func TestInitTakesAVenue(t *testing.T) {
 	for flags, want := range map[string]string{
-		"binance-us":                          "BTC/USD.*Binance.US venue, with real money.*fees of 0.02 %",
-		"binance-us --mcp --markets ETH/USDT": `\[Coinbase, Kraken, Bitstamp\].*Binance.US venue`,
-		"kraken --markets ETH/USDC":           `\[Bitstamp, Kraken\].*kraken venue`,
-		"binance":                             "BTC/USDT.*binance venue",
+		"binance-us":                          "BTC/USD.*sent to Binance.US, with real money.*fees of 0.02 %",
+		"binance-us --mcp --markets ETH/USDT": `\[Coinbase, Kraken, Bitstamp\].*sent to Binance.US`,
+		"kraken --markets ETH/USDC":           `\[Bitstamp, Kraken\].*sent to kraken`,
+		"binance":                             "BTC/USDT.*sent to binance",
 		"binance --markets ETH/USD":           "choose binance-us or kraken",
 		"coinbase":                            "expected binance, binance-us or kraken",
 	} {
@@ -106,11 +106,11 @@ func TestInitTakesTheAmountsOfTheWholeFile(t *testing.T) {
 
 func TestFileOfInitGoesLiveByItsModeAlone(t *testing.T) {
 	for flags, want := range map[string]string{
-		"--mcp":                             "kraken venue, with real money.*fees of 0.8 %",
-		"--mcp --markets BTC/USDT,ETH/USDT": "binance venue, with real money.*fees of 0.1 %",
-		"--markets BTC/USDC":                "binance venue, with real money.*fees of 0.1 %",
+		"--mcp":                             "sent to kraken, with real money.*fees of 0.8 %",
+		"--mcp --markets BTC/USDT,ETH/USDT": "sent to binance, with real money.*fees of 0.1 %",
+		"--markets BTC/USDC":                "sent to binance, with real money.*fees of 0.1 %",
 
-		"--markets A/EUR,B/EUR,C/EUR,D/EUR,E/EUR,F/EUR,G/EUR": "kraken venue.* a, b, c, d, e share one.* f, g share",
+		"--markets A/EUR,B/EUR,C/EUR,D/EUR,E/EUR,F/EUR,G/EUR": "sent to kraken.* a, b, c, d, e share one.* f, g share",
 	} {
 		dir := t.TempDir()
 		command(t, append([]string{"init", dir}, strings.Fields(flags)...)...)

@@ -45,7 +45,7 @@ func TestInitWritesValidFilesAndOverwritesNone(t *testing.T) {
 	if code != 0 || !strings.Contains(out, "v35_long_hold.tau") {
 		t.Fatalf("expected a good file and the long-hold kernel, found %d, %s%s", code, out, stderr)
 	}
-	if sandbox.Check() == nil && !strings.Contains(out, "the strategy answered") {
+	if sandbox.Check() == nil && !strings.Contains(out, "gave a valid answer") {
 		t.Errorf("expected the example to answer a test call, found %s%s", out, stderr)
 	}
 	before, err := os.ReadFile(file)

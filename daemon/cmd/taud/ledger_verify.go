@@ -106,15 +106,15 @@ func printVerified(w io.Writer, r ledger.VerifyResult, asJSON bool) error {
 	}
 	p := terminal.NewPrinter(w)
 	p.Linef("records   %d", r.Head.Size)
-	p.Linef("head      %s", r.Head.Leaf)
-	p.Linef("root      %s", r.Head.Root)
+	p.Linef("head      %s is the hash of the last record", r.Head.Leaf)
+	p.Linef("root      %s is the hash of all records together", r.Head.Root)
 	if signed := r.Head.Size - r.Unsigned; signed > 0 {
-		p.Linef("signed    the first %d records, by %s", signed, r.Key)
+		p.Linef("signed    the first %d records have a valid signature of the key %s", signed, r.Key)
 	}
 	if len(r.Matches) == 0 {
-		p.Linef("unsigned  %d records, which no verified signature covers", r.Unsigned)
+		p.Linef("unsigned  %d records lack a verified signature", r.Unsigned)
 	} else if newer := r.Head.Size - longestMatch(r.Matches).Size; newer > 0 {
-		p.Linef("newer     %d records, which no head of yours covers", newer)
+		p.Linef("newer     %d records were added after your newest checkpoint", newer)
 	}
 	if r.From > 0 {
 		p.Linef("skipped   records 0 to %d, older than --since: only their hashes were used", r.From-1)

@@ -48,7 +48,7 @@ func TestMissionsFileTradesWithItsBinaryLong(t *testing.T) {
 	h.expect("check", 0, double.Version+" starts in ", "agreed with the embedded engine in ")
 	h.runUntil("ledger show --kind outcome --json", `"side":"sell"`)
 	h.expect("ledger show --kind boot --json", 0, "tau+embedded "+double.Version)
-	h.expect("replay", 0, "every verdict, decision and byte is the same")
+	h.expect("replay", 0, "every decision came out exactly as recorded")
 
 	t.Setenv("TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@3")
 	h.expect("check", 2, "engines disagree in step 4")

@@ -128,7 +128,7 @@ func TestReplayTriesARuleOnThePriceOnALedgerWithoutOne(t *testing.T) {
 func TestReplaySaysThatItDidNotTryAManifestsRules(t *testing.T) {
 	recorded := losingLedger(t, inlineRule(twoLosses()))
 	for rule, want := range map[string]string{
-		inlineRule(twoLosses()):             "every verdict, decision and byte is the same",
+		inlineRule(twoLosses()):             "every decision came out exactly as recorded",
 		inlineRule(twoLosses("24h", "48h")): "were not tried",
 		"risk: {}":                          "were not tried",
 	} {

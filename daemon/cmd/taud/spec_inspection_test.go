@@ -210,7 +210,7 @@ func TestEditOfTheBurnSignalMattersOnlyToAnAgentThatBurns(t *testing.T) {
 
 func TestCheckSaysWhereEachSpecComesFromAndWhichFileIsUnused(t *testing.T) {
 	manifest := filepath.Join(folder(t), "agent.yaml")
-	if _, out, _ := command(t, "check", "--config", manifest); !strings.Contains(out, "all nine are bundled") {
+	if _, out, _ := command(t, "check", "--config", manifest); !strings.Contains(out, "the standard Tau specs") {
 		t.Errorf("expected the bundled specs, found %s", out)
 	}
 	dir := editedKernel(t, holdsWhileStale...)

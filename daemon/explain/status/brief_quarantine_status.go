@@ -19,8 +19,8 @@ var (
 	essentialTopics = []string{"stale", "cause", "to do", "quarantine", "position", "exchange stop"}
 	figureTopics    = []string{"equity", "price", "open PnL"}
 	routineTopics   = []string{
-		"realized PnL", "PnL today", "capital", "loss limits", "remainder", "scale-out", "archive", "specs",
-		"rule file", "rule files", "preflight", "pod",
+		"realized PnL", "PnL today", "capital", "loss limits", "remainder", "partial sale", "archive", "specs",
+		"rule file", "rule files", "account check", "pod",
 	}
 )
 

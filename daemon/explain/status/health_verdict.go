@@ -132,14 +132,14 @@ func (s *Situation) starting() Verdict {
 	return s.withConcerns(v)
 }
 
-// manualHalt ends the message of a halt that the command resume can end.
-const manualHalt = "; the command resume ends this manual halt"
+// ManualHalt ends the message of a halt that the command resume can end.
+const ManualHalt = "; the command resume ends this manual halt"
 
 func (s *Situation) halted() Verdict {
 	r := s.Report
 	v := Verdict{LevelBad, "Correct the cause", "Halted, so it neither buys nor sells",
 		explain.Sentences(r.Message), ""}
-	if why, manual := strings.CutSuffix(r.Message, manualHalt); manual {
+	if why, manual := strings.CutSuffix(r.Message, ManualHalt); manual {
 		v.Action = "Review the reason, and resume it to trade again"
 		v.Text = explain.Sentences("reason: " + why)
 		v.Command = s.Command("resume")

@@ -179,7 +179,7 @@ func (a *Agent) addDecision(t *table, now time.Time) {
 	if a.Details || !a.decisionRepeats() {
 		t.add("last decision", a.Decision)
 	}
-	t.add("waiting long", WaitingLong(explain.UnitsOf(a.Market), a.WaitingLong, now))
+	t.add("waiting buy", WaitingLong(explain.UnitsOf(a.Market), a.WaitingLong, now))
 	if r := a.BuyRequest.At(now); r != nil {
 		u := explain.UnitsOf(a.Market)
 		t.add("request", Request(u, r), Terms(u, r))
@@ -208,7 +208,7 @@ func (a *Agent) Caveat() string {
 }
 
 // RemainderNote is the text shown after the quantity of unsold dust.
-const RemainderNote = "too little to sell, so it joins the next position"
+const RemainderNote = "too little to sell, so it is sold with the next position"
 
 func (a *Agent) addPosition(t *table, now time.Time) {
 	p := &a.Position
@@ -219,13 +219,13 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	case v1alpha1.QuantityUnknown:
 		t.add("position", "unknown: it was "+u.Quantity(p.LastKnownQuantity)+" when last confirmed")
 	case "0":
-		t.add("position", "flat")
+		t.add("position", "none")
 	default:
 		cost := cmp.Or(u.Money(p.Cost), "-")
 		t.add("position", fmt.Sprintf("%s, bought at tick %d for %s with the fee",
 			u.Quantity(p.Quantity), p.EntryTick, cost))
 		t.add("open PnL", OpenResult(u, p))
-		t.add("scale-out", ScaleOut(u, a.ScaleOut))
+		t.add("partial sale", ScaleOut(u, a.ScaleOut))
 	}
 	if p.Remainder != "" {
 		t.add("remainder", u.Quantity(p.Remainder)+", "+RemainderNote)
@@ -325,12 +325,14 @@ func Stop(
 	switch {
 	case isStop(unresolved, stop):
 		state = "Unconfirmed"
+	case stop.State == v1alpha1.ExchangeStopWorking:
+		state = "In place"
 	case stop.State == v1alpha1.ExchangeStopPendingNew:
 		state = "Being placed"
 	case stop.State == v1alpha1.ExchangeStopPendingCancel:
 		state = "Being cancelled, but may still be active"
 	}
-	text := fmt.Sprintf("%s: sells %s at %s, order %s",
+	text := fmt.Sprintf("%s: sells %s if the price falls to %s, order %s",
 		state, u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID)
 	if at := p.StopConfirmTime.Time; !at.IsZero() {
 		text += fmt.Sprintf("; confirmed %d s ago", max(now.Sub(at), 0)/time.Second)

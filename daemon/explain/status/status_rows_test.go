@@ -71,7 +71,7 @@ func TestRows(t *testing.T) {
 		{"a remainder", status.Agent{Position: position{Remainder: "0.009"}}, "0.009 ETH, too little", true},
 		{"no stop is configured", status.Agent{Position: position{Quantity: "1"}}, unguarded, false},
 		{"an unresolved order", status.Agent{UnresolvedOrder: order}, "then run tool resolve 3f9c", true},
-		{"an unresolved stop", status.Agent{UnresolvedOrder: order, ExchangeStop: stop}, "Working", false},
+		{"an unresolved stop", status.Agent{UnresolvedOrder: order, ExchangeStop: stop}, "In place", false},
 		{"an unresolved stop is named", status.Agent{UnresolvedOrder: order, ExchangeStop: stop},
 			"unresolved     the exchange stop of 2 ETH", true},
 		{"a wrong key", status.Agent{UnresolvedOrder: order, AnotherAccount: true}, "resolve 3f9c", false},

@@ -141,8 +141,8 @@ func (k *Handler) resume(c *core.Command, before *core.State) (r response) {
 		text = append(text, fmt.Sprintf("quarantine %s (%s) ends at tick %d",
 			q.Incident, cause, k.State.Tick+1))
 	case named == "" && q.Active:
-		text = append(text, fmt.Sprintf("the quarantine (%s) stays in effect, and resume --incident %s %s",
-			cause, q.Incident, explain.Release(q.Reason)))
+		text = append(text, fmt.Sprintf("still quarantined, because %s (%s); resume --incident %s %s",
+			explain.Meaning(q.Reason), cause, q.Incident, explain.Release(q.Reason)))
 	case named != "" && q.Active:
 		text = append(text, fmt.Sprintf("nothing was released, because the incident is %s (%s), not %s",
 			q.Incident, cause, named))

@@ -374,8 +374,7 @@ func (n *Notifier) Stopped(l *loop.Loop, err error) {
 		n.halt = halt.Reason
 		m.Event = Halted
 		m.Reason = string(halt.Reason)
-		m.Text = "Halted, so it neither buys nor sells." + m.Text + " " +
-			explain.Sentences(halt.Err.Error()+" ("+m.Reason+")")
+		m.Text = "Halted, so it neither buys nor sells." + m.Text + " " + n.haltCause(halt)
 	case !n.started:
 		return
 	case err != nil:

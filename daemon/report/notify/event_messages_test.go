@@ -529,7 +529,7 @@ func TestDeniedShareAndExpiredLongAreAnnouncedOnce(t *testing.T) {
 		tick(held(qty), denied)
 	}
 	const text = "The strategy wanted to hold 50 % of what it bought. No part is sold, because the part is below " +
-		"the venue's minimum order. "
+		"the exchange's minimum order. "
 	r.expect(text+"Holding 1 ETH, bought at 2,000 USD.", text+"Holding 2 ETH, bought at 2,000 USD.")
 
 	for _, why := range []reason.Code{reason.LongWithdrawn, reason.LongExpired} {
@@ -538,5 +538,5 @@ func TestDeniedShareAndExpiredLongAreAnnouncedOnce(t *testing.T) {
 		tick(core.State{}, ended)
 		tick(core.State{}, ended)
 	}
-	r.expect("No longer waiting to buy at or below 1 USD, because the long has expired.")
+	r.expect("No longer waiting to buy at or below 1 USD, because the buy signal has expired.")
 }

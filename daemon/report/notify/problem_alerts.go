@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
 // This file holds the rule for problems. One is announced when it has lasted for its grace period, and
@@ -315,4 +316,14 @@ func (n *Notifier) end(p *problem, now time.Time) {
 	n.post(p.announced.allClear(p.alarm))
 	p.announced = finding{}
 	p.resolved = now
+}
+
+// haltCause says why the agent has halted, and how to end a manual halt.
+func (n *Notifier) haltCause(halt *loop.HaltError) string {
+	why, manual := strings.CutSuffix(halt.Err.Error(), status.ManualHalt)
+	why = explain.WithDetail(why, string(halt.Reason))
+	if !manual {
+		return explain.Sentences(why)
+	}
+	return explain.Sentences("reason: "+why, "to end the halt, run "+n.command("resume"))
 }

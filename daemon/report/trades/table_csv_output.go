@@ -204,11 +204,11 @@ func (l *List) noteOn(t *Trade) string {
 		worth, _ := qty.Mul(cmp.Or(t.Exit, t.Entry), fixed.Floor) // 0 after an overflow
 		if t.Status == Closed && worth > 0 {
 			money := explain.Units{Quote: l.Quote}.Money(worth.String())
-			note = with(note, "; ", money+" of "+cmp.Or(l.Base, "coins")+" carried "+where)
+			note = with(note, "; ", money+" of "+cmp.Or(l.Base, "coins")+" "+where)
 		}
 	}
-	add(t.Joined, "from the previous trade")
-	add(t.Left, "to the next trade")
+	add(t.Joined, "was left over from the previous trade")
+	add(t.Left, "was too little to sell, and joins the next trade")
 	return note
 }
 

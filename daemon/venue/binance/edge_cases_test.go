@@ -160,7 +160,7 @@ func TestPreflightWarnsOfABookInWhichNoBuyFills(t *testing.T) {
 	m := newMarket(t)
 	m.With(func(s *state) { s.Ask = val("2020") })
 	r := m.preflight("0.1")
-	m.mentions(r.Summary(), "a buy could not fill, because the venue asks 2,020")
+	m.mentions(r.Summary(), "a buy could not fill, because the exchange asks 2,020")
 	if !r.Passed() {
 		t.Errorf("want only a warning, got %s", r.Summary())
 	}

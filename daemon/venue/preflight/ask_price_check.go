@@ -11,7 +11,8 @@ import (
 func (r *run) book(ask venue.Fact[fixed.Value]) {
 	const (
 		name   = "order book"
-		advice = "if that lasts, raise spec.economics.slippageBpsLimit, or use sources and a venue whose prices agree"
+		advice = "if that lasts, raise spec.economics.slippageBpsLimit, " +
+			"or use sources and an exchange whose prices agree"
 	)
 	limit, err := guard.LimitAbove(r.ask, r.Params.Costs.SlippageBps)
 	switch {
@@ -19,12 +20,13 @@ func (r *run) book(ask venue.Fact[fixed.Value]) {
 		r.add(name, Unknown, "it could not be read (%s); watch whether the first buy fills", ask.Err)
 	case !ask.Known || r.price == 0 || err != nil: // a pool has no book, and another check reports the price
 	case ask.Value > limit:
-		r.add(name, Warn, "a buy could not fill, because the venue asks %s and the agent would pay at most %s; %s",
+		r.add(name, Warn, "a buy could not fill, because the exchange asks %s and the agent would pay at most %s; %s",
 			r.quoted(ask.Value), r.quoted(limit), advice)
 	case r.price-ask.Value > limit-r.ask: // the bid is lower still
-		r.add(name, Warn, "a sell may not fill, because the venue asks only %s while the market is at %s; %s",
+		r.add(name, Warn, "a sell may not fill, because the exchange asks only %s while the market is at %s; %s",
 			r.quoted(ask.Value), r.quoted(r.price), advice)
 	default:
-		r.add(name, Pass, "the venue asks %s, within a buy's limit of %s", r.quoted(ask.Value), r.quoted(limit))
+		r.add(name, Pass, "a buy can fill, because the best offer is %s and the agent would pay up to %s",
+			r.quoted(ask.Value), r.quoted(limit))
 	}
 }

@@ -18,18 +18,18 @@ func bpsUp(fraction fixed.Value) int64 { return int64((fraction + basisPoint - 1
 
 // fee fails if the configured fee is too low: the profit guard would then approve losing trades.
 func (r *run) fee(f venue.Fact[venue.Fee]) {
-	if !known(r, "fee", f, "compare spec.economics.feeBpsBuy and feeBpsSell with the venue's fee schedule") {
+	if !known(r, "fee", f, "compare spec.economics.feeBpsBuy and feeBpsSell with the exchange's fee schedule") {
 		return
 	}
 	c := r.Params.Costs
 	buy := bpsUp(f.Value.Buy)
 	sell := bpsUp(f.Value.Sell)
 	if buy > c.FeeBpsBuy || sell > c.FeeBpsSell {
-		r.add("fee", Fail, "the venue charges more than the configured %d and %d bps; set spec.economics.feeBpsBuy: "+
-			"%d and feeBpsSell: %d", c.FeeBpsBuy, c.FeeBpsSell, buy, sell)
+		r.add("fee", Fail, "the exchange charges more than the configured %d and %d bps; "+
+			"set spec.economics.feeBpsBuy: %d and feeBpsSell: %d", c.FeeBpsBuy, c.FeeBpsSell, buy, sell)
 		return
 	}
-	r.add("fee", Pass, "%d bps to buy and %d to sell, within the configured %d and %d",
+	r.add("fee", Pass, "you pay %d bps to buy and %d bps to sell, within the configured %d and %d bps",
 		buy, sell, c.FeeBpsBuy, c.FeeBpsSell)
 }
 

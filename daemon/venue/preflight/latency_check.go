@@ -82,7 +82,7 @@ func (r *run) latency() {
 	}
 	trip := took[len(took)/2].Round(time.Millisecond)
 	if r.Params.Pool {
-		r.add(name, Pass, "a round trip to the node takes %d ms, and an exit also waits for a block",
+		r.add(name, Pass, "the node answers in %d ms, and a sale also waits for a block",
 			trip.Milliseconds())
 		return
 	}
@@ -94,8 +94,8 @@ func (r *run) latency() {
 	advice := ""
 	if trip > slowRoundTrip {
 		verdict = Warn
-		advice = "; run the agent closer to the venue, and raise spec.tick.deadline if requests time out"
+		advice = "; run the agent closer to the exchange, and raise spec.tick.deadline if requests time out"
 	}
-	r.add(name, verdict, "a round trip to the venue takes %d ms, so an exit takes about %.1f s%s",
+	r.add(name, verdict, "the exchange answers in %d ms, so a sale takes about %.1f s%s",
 		trip.Milliseconds(), exit.Seconds(), advice)
 }

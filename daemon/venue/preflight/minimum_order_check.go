@@ -25,8 +25,8 @@ func (r *run) minimumOrder(lot *core.Lot) {
 	least, _ := max(lot.MinQty, lot.Step).Mul(r.price, fixed.Floor) // after an overflow, the order size fails
 	least = max(least, lot.MinNotional)
 	if budget := r.Params.Budget; budget.IsSet() && least > budget.PerDay/2 {
-		r.add("minimum order", Warn, "the venue's minimum of %s is more than half of this market's daily loss limit "+
-			"of %s. If a sale leaves less than the minimum, that remainder counts as lost, and can pause buying "+
+		r.add("minimum order", Warn, "the exchange's minimum of %s is more than half of this market's daily loss "+
+			"limit of %s. If a sale leaves less than the minimum, that remainder counts as lost, and can pause buying "+
 			"for a day", r.money(least), r.money(budget.PerDay))
 	}
 }

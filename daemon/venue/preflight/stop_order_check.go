@@ -21,13 +21,13 @@ func (r *run) stop(ctx context.Context, v venue.Venue, account *core.Account, qt
 	source := explain.StopSource(stop.Source)
 	switch {
 	case stop.Forbidden == reason.StopTooWide:
-		problem := fmt.Sprintf("%s puts it %d bps below the price, and the venue allows %d",
+		problem := fmt.Sprintf("%s puts it %d bps below the price, and the exchange allows %d",
 			source, r.bpsBelowPrice(stop.Trigger), account.StopBandBps)
 		r.stopRefused(&stop, problem, explain.StopAdvice(stop.Source, account.StopBandBps), "")
 		return
 	case stop.Forbidden != "":
 		advice := "raise " + r.sizeField + ", or " + explain.StopAdvice(stop.Source, 0)
-		r.stopRefused(&stop, source+" puts it below the venue's minimum order", advice, "")
+		r.stopRefused(&stop, source+" puts it below the exchange's minimum order", advice, "")
 		return
 	case stop.Trigger == 0:
 		r.add(stopCheck, Pass, "none is placed, because no price would reach a stop or the drawdown limit")
@@ -46,10 +46,10 @@ func (r *run) stop(ctx context.Context, v venue.Venue, account *core.Account, qt
 	case rejection.Err != "":
 		known(r, stopCheck, rejection, "")
 	case rejection.Value != "":
-		problem := "the venue would reject the stop that " + source + " sets"
+		problem := "the exchange would reject the stop that " + source + " sets"
 		r.stopRefused(&stop, problem, "correct the cause", rejection.Value)
 	case rejection.Known:
-		r.add(stopCheck, Pass, "the venue validated %s", text)
+		r.add(stopCheck, Pass, "the exchange would accept %s", text)
 	default:
 		r.add(stopCheck, Pass, "the market's rules allow %s; the exchange can test a stop only after a buy", text)
 	}

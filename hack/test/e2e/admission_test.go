@@ -107,7 +107,7 @@ func TestAgentWorksWithRequiredLabelsAndInjectedContainers(t *testing.T) {
 	var why string
 	until(t, time.Minute, "a response of the strategy", func() bool {
 		why = e.kubectl("exec", name+"-taud-0", "--", "/taud", "why")
-		return strings.Contains(why, "wanted long")
+		return strings.Contains(why, "strategy wanted to ")
 	}, func() string { return why })
 
 	exitCode.Store(3)

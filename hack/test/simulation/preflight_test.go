@@ -42,7 +42,7 @@ func TestPreflightPassesFarAwayAndPredictsTheExit(t *testing.T) {
 				a.spec = hourlyTicks + spec
 				a.detour = time.Second - portfolioRoundTrip
 				r := a.checkVenue()
-				_, text, _ := strings.Cut(r.Summary(), "takes 1000 ms, so an exit takes about ")
+				_, text, _ := strings.Cut(r.Summary(), "answers in 1000 ms, so a sale takes about ")
 				var predicted float64
 				if _, err := fmt.Sscan(text, &predicted); err != nil || !r.Passed() {
 					a.t.Fatalf("%s: expected a pass with the round trip, found %+v", venue, r)
@@ -77,10 +77,10 @@ func TestPreflightThatTimedOutBlamesNoKeyAndIsRepeatedBetweenTicks(t *testing.T)
 		}
 		a.start("BTC")
 		time.Sleep(time.Minute)
-		a.expectLog("the preflight failed")
+		a.expectLog("the check of the exchange account failed")
 		healed.Store(true)
 		time.Sleep(70 * time.Second)
-		a.expectLog("the preflight passed")
+		a.expectLog("the check of the exchange account passed")
 	})
 }
 
@@ -100,7 +100,7 @@ func TestRepeatedPreflightGivesWayToACommand(t *testing.T) {
 		})
 		a.start("BTC")
 		time.Sleep(15 * time.Second)
-		a.expectLog("the preflight failed")
+		a.expectLog("the check of the exchange account failed")
 		slow.Store(true)
 		for range 60 {
 			if !repeating.Load() {

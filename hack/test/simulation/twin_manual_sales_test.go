@@ -288,7 +288,7 @@ func TestPreflightPassesSoonAfterAManualSaleAndARestart(t *testing.T) {
 	trace := must(os.Create(t.TempDir() + "/trace"))
 	w := runTwin(t, d, trace)
 	check(trace.Close())
-	failed := strings.Contains(string(must(os.ReadFile(trace.Name()))), "the preflight failed")
+	failed := strings.Contains(string(must(os.ReadFile(trace.Name()))), "exchange account failed")
 	if len(w.done) < 2 || w.findings != nil || failed {
 		t.Errorf("expected two acts, no harm and no failed preflight, found %q and %v", w.done, w.findings)
 	}

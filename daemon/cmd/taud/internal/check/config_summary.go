@@ -44,14 +44,15 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 	case "inbox":
 		strategy = "proposals that are pushed to " + cmp.Or(asked.Inbox.Listen, "its inbox")
 	}
-	largest := "none besides the order size"
+	largest := "not set, so a position is as large as one buy"
 	if limit := c.Params.Risk.MaxPositionQty; limit < fixed.Max {
 		largest = u.Quantity(limit.String())
 	}
 	lines := [][2]string{
 		{"agent", agentspec.IdentityOf(c.Resource).String()},
 		{"orders", whereOrdersGo(c)},
-		{"prices", fmt.Sprintf("%s; %d must agree", strings.Join(sources, ", "), c.Params.Freshness.MinQuorum)},
+		{"prices", fmt.Sprintf("%s; a buy needs a fresh, matching price from at least %d",
+			strings.Join(sources, ", "), c.Params.Freshness.MinQuorum)},
 		{"tick interval", tickInterval(c)},
 		{"strategy", strategy},
 		{"capital", u.Money(c.Params.Capital.String())},
@@ -125,9 +126,9 @@ func whereOrdersGo(c *config.Config) string {
 		return "on the " + c.Venue.Kind + " " + c.Venue.Sandbox + ", without real money"
 	}
 	if e, ok := c.Venue.Live.(*config.ExchangeVenue); ok && e.US {
-		return "on the Binance.US venue, with real money"
+		return "sent to Binance.US, with real money"
 	}
-	return "on the " + c.Venue.Kind + " venue, with real money"
+	return "sent to " + c.Venue.Kind + ", with real money"
 }
 
 // requestLines describes the load on each exchange while every agent holds a position.
@@ -170,7 +171,7 @@ func bars(c *config.Config) string {
 	if s := c.Strategy.Candles; s != nil {
 		return "the closed candles of " + s.Symbol + " at " + s.Exchange
 	}
-	return "sampled from the prices of the ticks; for an exchange's candles, see strategy.candles"
+	return "the strategy gets one price for each tick; to give it an exchange's candles, set strategy.candles"
 }
 
 // SeriesLines describes each of strategy.series.
@@ -272,7 +273,8 @@ func roundTrip(c *config.Config, full fixed.Value) []string {
 // specLines says where each of the nine specs comes from, and which engine runs them.
 func specLines(s *agent.Setup) [][2]string {
 	files := specfiles.Of(s.Config)
-	lines := []string{"all nine are bundled with taud; " + s.Texts[contract.Kernel].Name + " decides the trades"}
+	lines := []string{"the standard Tau specs that come with taud make and check each decision; the kernel is " +
+		s.Texts[contract.Kernel].Name}
 	if !files.Bundled() {
 		lines = nil
 		for id, file := range files.Paths {
@@ -280,12 +282,14 @@ func specLines(s *agent.Setup) [][2]string {
 		}
 	}
 	digest := core.DigestOfSpecs(core.SpecDigests(s.Texts))
-	lines = append(lines, fmt.Sprintf("digest %s, engine %s", digest, s.Config.Engine.Type))
+	lines = append(lines, fmt.Sprintf("they run in the %s engine, and their checksum (digest) is %s",
+		s.Config.Engine.Type, digest))
 	if s.Config.Engine.Type != config.EngineEmbedded && s.Config.Engine.KernelOnly {
 		lines = append(lines, "the Tau binary runs only the kernel")
 	}
 	if len(s.Config.Params.OwnerRules) > 0 {
-		lines = append(lines, "rules always run in the embedded engine; taud replay --tau-bin checks them in Tau")
+		lines = append(lines,
+			"your risk rules always run in the embedded engine; taud replay --tau-bin checks them in Tau")
 	}
 	return underTopic("specs", lines)
 }

@@ -37,11 +37,11 @@ func ledgerGrowth(c *config.Config, spec *v1alpha1.LedgerSpec) string {
 func growth(interval, retention time.Duration, room float64, place string) string {
 	const day = 24 * time.Hour
 	perDay := bytesPerTick * float64(day) / float64(interval)
-	text := fmt.Sprintf("about %s a day, estimated at %d bytes a tick; ", roughBytes(perDay), bytesPerTick)
+	text := fmt.Sprintf("grows by about %s a day, estimated at %d bytes a tick; ", roughBytes(perDay), bytesPerTick)
 	kept := perDay * float64(retention) / float64(day)
 	switch {
 	case retention == 0:
-		return text + fmt.Sprintf("without retention it fills %s in %s", place, roughDays(room/perDay))
+		return text + fmt.Sprintf("unless you set ledger.retention, it fills %s in %s", place, roughDays(room/perDay))
 	case kept < room:
 		return text + fmt.Sprintf("retention keeps about %s, which fits in %s", roughBytes(kept), place)
 	}

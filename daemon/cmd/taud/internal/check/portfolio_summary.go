@@ -101,7 +101,8 @@ func (a *checkFlags) describePortfolio(ctx context.Context, p *terminal.Printer,
 			failed = append(failed, fmt.Errorf("%s: %w", s.Config.Resource.Name, err))
 		}
 	}
-	p.Linef("%-15s taud check --agent %s shows one agent in full", "details", setups[0].Config.Resource.Name)
+	p.Linef("%-15s to see all settings of one agent, run taud check --agent %s",
+		"details", setups[0].Config.Resource.Name)
 	return errors.Join(failed...)
 }
 

@@ -57,7 +57,7 @@ func tryProgram(ctx context.Context, stderr io.Writer, s *agent.Setup, prefix st
 	err := call.Wait()
 	switch {
 	case err == nil:
-		return "the strategy answered a request with made-up bars"
+		return "the strategy was called with made-up prices, and gave a valid answer"
 	case errors.Is(err, agent.ErrNotTried):
 		return err.Error()
 	}

@@ -78,7 +78,8 @@ func passedByAll(all preflight.Result) (names []string) {
 	return names
 }
 
-var errPreflight = cli.CheckError{Err: errors.New("the preflight failed: the agent would not buy")}
+var errPreflight = cli.CheckError{Err: errors.New(
+	"the agent is not ready to trade, because a check failed; correct each row marked failed")}
 
 // checkVenue prints every check of one agent, and returns errPreflight if one failed.
 func checkVenue(ctx context.Context, p *terminal.Printer, s *agent.Setup, siblings *agent.Siblings) error {
@@ -105,7 +106,7 @@ func venueChecks(
 		return nil, nil, err
 	}
 	if byDaemon {
-		notes = []string{"a daemon is using this key, so this is the result of its last preflight"}
+		notes = []string{"a daemon is using this key, so these are the results of its last account check"}
 	}
 	result = withFeeds(ctx, s.Config, result)
 	if rehearsal.Unfinished(s.Config.Paths.StateDir) {
@@ -115,9 +116,9 @@ func venueChecks(
 }
 
 func printPassed(p *terminal.Printer, c *config.Config, checks preflight.Result) error {
-	verdict := "the preflight passed; it traded nothing"
+	verdict := "the checks passed, so the agent is ready to trade; they traded nothing"
 	if c.Mode == config.ModePaper {
-		verdict = "the preflight passed on paper only; the key, the fee and the balance are checked with mode: Live"
+		verdict = "the checks passed for paper trading; your API key, fees and balance are checked only with mode: Live"
 	}
 	p.Linef("%s", verdict)
 	streamDown := func(c preflight.Check) bool { return c.Name == rehearsal.StreamCheck && c.Verdict == preflight.Warn }
@@ -159,10 +160,10 @@ func preflightOf(
 		case !sameManifest:
 			return nil, false, errors.New("a daemon is using this ledger and its key, " +
 				"and does not report this manifest; " +
-				"restart it to run the preflight, or stop it and check again")
+				"restart it to check the account, or stop it and check again")
 		case status.Preflight == nil || status.Report.Preflight == v1alpha1.PreflightPending:
 			return nil, false, errors.New("a daemon is using this key, " +
-				"and runs its preflight once no position is held and no order is open; check again then")
+				"and checks the account once no position is held and no order is open; check again then")
 		}
 		return status.Preflight, true, nil
 	}
