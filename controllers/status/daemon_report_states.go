@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
 // This file holds the rules for what follows from the daemon's report.
@@ -172,12 +173,15 @@ func quarantineMessage(td *v1alpha1.TauDaemon, r *v1alpha1.Report) string {
 	return quarantineCause(r) + "; " + quarantineEnd(td, r.Quarantine)
 }
 
-// quarantineCause returns the daemon's wording, or only the code if the report was too long for that.
+// quarantineCause returns the daemon's wording, or the code's meaning if the report lacks it.
 func quarantineCause(r *v1alpha1.Report) string {
 	for _, b := range r.Blocks {
 		if b.Code == "Quarantined" && b.Message != "" {
 			return b.Message
 		}
+	}
+	if meaning := fault.Meaning(r.Quarantine.Reason); meaning != "" {
+		return "the agent is quarantined (" + r.Quarantine.Reason + ": " + meaning + ")"
 	}
 	return "the agent is quarantined after a fault (" + orElse(r.Quarantine.Reason, "no reason given") + ")"
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -30,8 +31,6 @@ func Reason(c reason.Code) string { return new(values).reason(c) }
 // QuarantineCause is the [Meaning] of a quarantine's reason, with the names from [core.Quarantine.Culprit].
 func QuarantineCause(code core.Code, spec, invariants string) string {
 	switch {
-	case code == core.Code(reason.MaxDrawdown): // see v1alpha1.FaultReason
-		return Meaning(core.RiskHalted)
 	case invariants != "":
 		return "the specs broke the safety rule " + invariants + " of " + spec
 	case spec != "" && code == core.WitnessDisagreement:
@@ -102,7 +101,7 @@ func Anomaly(a *core.Anomaly) string { return Units{}.Anomaly(a) }
 
 // Anomaly returns what was expected and what was found.
 func (u Units) Anomaly(a *core.Anomaly) string {
-	w, ok := anomalies[a.Code]
+	message, ok := anomalies[a.Code]
 	if !ok {
 		return a.Detail
 	}
@@ -110,7 +109,7 @@ func (u Units) Anomaly(a *core.Anomaly) string {
 	if a.Reason == reason.VenueDisagrees { // the sources may well be fresh, and agree with each other
 		return v.reason(a.Reason)
 	}
-	return v.fill(w.message)
+	return v.fill(message)
 }
 
 // Anomalies returns one line for each anomaly: its code and its message.
@@ -123,7 +122,7 @@ func Anomalies(all []core.Anomaly) []string {
 }
 
 // Meaning returns a clause that describes an anomaly code, such as "too few price sources agreed".
-func Meaning(c core.Code) string { return cmp.Or(anomalies[c].meaning, string(c)) }
+func Meaning(c core.Code) string { return cmp.Or(fault.Meaning(string(c)), string(c)) }
 
 // Source returns why price source i is excluded at nowMS, or "" if its price is fresh.
 func Source(l *guard.FreshnessLimits, i int, q *guard.Quote, nowMS int64) string {

@@ -147,98 +147,39 @@ var reasons = map[reason.Code]string{
 		"booked at {limit}",
 }
 
-// wording is the text of one anomaly code.
-type wording struct {
-	// message describes one occurrence, and has arguments like the message of a reason.
-	message string
-	// meaning describes the code in general.
-	meaning string
-}
-
-// anomalies holds the wording of every anomaly code. A meaning completes "because ...".
-var anomalies = map[core.Code]wording{
-	core.OracleStale: {
-		"{count} of {total} price sources are fresh and agree, but the agent needs {threshold}",
-		"too few price sources agreed",
-	},
-	core.PriceMove: {
-		"the price moved {measured%} in one tick, from {reference} to {price}, and the limit is {threshold%}",
-		"the price moved too far in one tick",
-	},
-	core.ClockSkew: {
-		"{reason} from ours by up to {measured s}, and the limit is {threshold s} ({count} of {total} clocks)",
-		"this machine's clock seems to be wrong",
-	},
-	core.GuardError: {
-		"a safety check could not be computed ({reason} in {name})",
-		"a safety check could not be computed",
-	},
-	core.NoVerdict: {"the Tau specs returned no decision ({detail})", "the Tau specs returned no decision"},
-	core.EngineDisagreement: {
-		"two engines that run the Tau specs disagreed ({detail})",
-		"two engines that run the Tau specs disagreed",
-	},
-	core.WitnessDisagreement: {"{reason}", "a spec contradicts the daemon's own check"},
-	core.InvariantBroken:     {"{reason}", "the specs broke a safety rule"},
-	core.Stalled: {
-		"the sale of the position is overdue",
-		"selling the position took too long",
-	},
-	core.PreTradeDenied: {
-		"the specs asked for a buy that failed the check {code}",
-		"a buy failed the last safety check before its order",
-	},
-	core.OrderRejected: {"a {side} of {qty} was rejected ({detail})", "the exchange did not accept an order"},
-	core.OrderAmbiguous: {
-		"the status of a {side} of {qty} is unknown ({detail})",
-		"an order's status is unknown",
-	},
-	core.ResolutionContradicted: {
-		"the exchange contradicts an order result that was entered manually ({detail})",
-		"the exchange contradicts an order result that was entered manually",
-	},
-	core.SlippageExceeded: {
-		"a {side} was filled at {price}, beyond its limit of {limit}",
-		"an order was filled beyond its limit",
-	},
-	core.SettlementMismatch: {"{reason}", "the exchange's report of a trade does not match the order"},
-	core.ReplayAlert:        {"{reason}", "the exchange reported the same order twice"},
-	core.PositionMismatch:   {"{reason}", "an order was not filled in time"},
-	core.StopRejected: {
-		"the exchange rejected the stop order for {qty} at {price} ({detail})",
-		"the exchange rejected the stop order",
-	},
-	core.BalanceLow: {
-		"the account holds {free}, but the position is {qty}",
-		"the account holds less than the agent bought",
-	},
-	core.PositionGone: {
-		"the position can't be sold ({detail})",
-		"the coins of the position could not be sold",
-	},
-	core.VenueUnreachable: {
-		"the balances are unknown ({detail})",
-		"the account's balances are unknown",
-	},
-	core.ClockStep:   {"the clock jumped ({detail})", "this machine's clock jumped"},
-	core.TickOverrun: {"a tick missed its deadline ({detail})", "a tick missed its deadline"},
-	core.DiskLow: {
-		"the ledger's disk is nearly full ({detail})",
-		"the ledger's disk is nearly full",
-	},
-	core.BidBelowFloor: {
-		"the exchange's bid of {price} is ignored, as the market is at {reference} " +
-			"and the lowest accepted bid is {limit}",
-		"the exchange's bid is far below the market",
-	},
-	core.LedgerDamaged: {
-		"the ledger is corrupted on disk ({detail})",
-		"the ledger is corrupted on disk",
-	},
-	core.RiskHalted: {
-		"equity has fallen {measured%} from its peak, and the drawdown limit is {threshold%}",
-		"the drawdown limit is reached",
-	},
+// anomalies describes one occurrence of every anomaly code, with arguments like the message of a
+// reason. Package fault describes the codes in general.
+var anomalies = map[core.Code]string{
+	core.OracleStale: "{count} of {total} price sources are fresh and agree, but the agent needs {threshold}",
+	core.PriceMove: "the price moved {measured%} in one tick, from {reference} to {price}, " +
+		"and the limit is {threshold%}",
+	core.ClockSkew: "{reason} from ours by up to {measured s}, and the limit is {threshold s} " +
+		"({count} of {total} clocks)",
+	core.GuardError:             "a safety check could not be computed ({reason} in {name})",
+	core.NoVerdict:              "the Tau specs returned no decision ({detail})",
+	core.EngineDisagreement:     "two engines that run the Tau specs disagreed ({detail})",
+	core.WitnessDisagreement:    "{reason}",
+	core.InvariantBroken:        "{reason}",
+	core.Stalled:                "the sale of the position is overdue",
+	core.PreTradeDenied:         "the specs asked for a buy that failed the check {code}",
+	core.OrderRejected:          "a {side} of {qty} was rejected ({detail})",
+	core.OrderAmbiguous:         "the status of a {side} of {qty} is unknown ({detail})",
+	core.ResolutionContradicted: "the exchange contradicts an order result that was entered manually ({detail})",
+	core.SlippageExceeded:       "a {side} was filled at {price}, beyond its limit of {limit}",
+	core.SettlementMismatch:     "{reason}",
+	core.ReplayAlert:            "{reason}",
+	core.PositionMismatch:       "{reason}",
+	core.StopRejected:           "the exchange rejected the stop order for {qty} at {price} ({detail})",
+	core.BalanceLow:             "the account holds {free}, but the position is {qty}",
+	core.PositionGone:           "the position can't be sold ({detail})",
+	core.VenueUnreachable:       "the balances are unknown ({detail})",
+	core.ClockStep:              "the clock jumped ({detail})",
+	core.TickOverrun:            "a tick missed its deadline ({detail})",
+	core.DiskLow:                "the ledger's disk is nearly full ({detail})",
+	core.BidBelowFloor: "the exchange's bid of {price} is ignored, as the market is at {reference} " +
+		"and the lowest accepted bid is {limit}",
+	core.LedgerDamaged: "the ledger is corrupted on disk ({detail})",
+	core.RiskHalted:    "equity has fallen {measured%} from its peak, and the drawdown limit is {threshold%}",
 }
 
 // exits holds a clause to follow "because" for each exit reason whose usual message is only a short

@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
 // declared reads the reason codes from the source, so that a new one cannot be left out.
@@ -51,8 +52,8 @@ func TestEveryCodeHasASentence(t *testing.T) {
 		check(string(c), reasons[c])
 	}
 	for _, c := range core.Codes() {
-		check(string(c), anomalies[c].message)
-		check(string(c), anomalies[c].meaning)
+		check(string(c), anomalies[c])
+		check(string(c), fault.Meaning(string(c)))
 	}
 	if len(codes) != len(reasons) || len(core.Codes()) != len(anomalies) {
 		t.Errorf("expected the wording of %d reasons and %d anomalies, found %d and %d",
