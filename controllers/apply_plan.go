@@ -145,9 +145,10 @@ func (a *applier) giveUp(context.Context) status.Result {
 		return status.Result{}
 	}
 	return status.Result{Events: []status.Event{{
-		Type:    corev1.EventTypeWarning,
-		Reason:  "FlattenGaveUp",
-		Action:  "Stop",
-		Message: "any position is kept: " + a.plan.GaveUp,
+		Type:   corev1.EventTypeWarning,
+		Reason: "FlattenGaveUp",
+		Action: "Stop",
+		Message: "the operator stops the agent without waiting any longer for a sale, because " + a.plan.GaveUp +
+			". Any unsold coins stay in the account",
 	}}}
 }

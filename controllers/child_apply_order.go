@@ -173,7 +173,7 @@ func (a *applier) roll(ctx context.Context) status.Result {
 		why = "to run another version of the daemon"
 	}
 	if a.observed.LostToken() {
-		why = "because it is older than its ServiceAccount, and its token is no longer valid"
+		why = "because its ServiceAccount was recreated, so the pod has lost access to the Kubernetes API"
 	}
 	return status.Result{Wrote: true, Events: []status.Event{{
 		Type:    corev1.EventTypeNormal,

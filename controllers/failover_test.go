@@ -119,7 +119,7 @@ func TestStandbyBecomesTheAgentAndTheOldClaimIsKept(t *testing.T) {
 		"anchors": claim.Annotations[desired.AnnotationAnchors],
 		"avoids":  terms[0].MatchFields[0].Values[0],
 	}
-	_, got["advice"], _ = strings.Cut(w.condition(v1alpha1.ConditionVolumeKept).Message, "run: ")
+	_, got["advice"], _ = strings.Cut(w.condition(v1alpha1.ConditionVolumeKept).Message, ", run ")
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim != nil {
 			got["mounts"] = v.PersistentVolumeClaim.ClaimName

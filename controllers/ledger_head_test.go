@@ -478,7 +478,7 @@ func TestDeletedClaimOfASuspendedAgentShowsUntilALedgerIsRestoredLong(t *testing
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, plan.ReasonVolumeLost)
 	for _, c := range w.resource().Status.Conditions {
-		if strings.Contains(c.Message, "volume is kept") {
+		if strings.Contains(c.Message, "ledger is kept") {
 			t.Errorf("%s: expected no word of a kept volume, found %q", c.Type, c.Message)
 		}
 	}

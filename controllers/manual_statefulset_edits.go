@@ -40,8 +40,9 @@ func (a *applier) manualChanges(ctx context.Context) (done status.Result) {
 		})
 	}
 	if scaledManually(set) && a.observed.LiveReplicas() != a.plan.Replicas {
-		warn("ScaleReverted", "Scale", "the operator reverts a manual scale of StatefulSet %s: to stop trading, run "+
-			"kubectl tau pause %s, or kubectl tau flatten %[2]s to sell; to remove the pod, set spec.suspend")
+		warn("ScaleReverted", "Scale", "StatefulSet %s was scaled by hand, and the operator is undoing that. To "+
+			"stop buying, run kubectl tau pause %s. To sell as well, run kubectl tau flatten %[2]s. To remove the "+
+			"pod, set spec.suspend to true")
 	}
 	if set.Spec.Template.Annotations[annotationRestartedAt] == "" {
 		return done
@@ -56,7 +57,7 @@ func (a *applier) manualChanges(ctx context.Context) (done status.Result) {
 	err = client.IgnoreNotFound(err)
 	if err == nil {
 		warn("RestartIgnored", "Restart",
-			"kubectl rollout restart of StatefulSet %s restarts nothing: run kubectl tau restart %s")
+			"kubectl rollout restart has no effect on StatefulSet %s. To restart the agent, run kubectl tau restart %s")
 	}
 	return status.Join(done, wrote(err, "remove annotation %s from StatefulSet %s", annotationRestartedAt, set.Name))
 }

@@ -20,7 +20,7 @@ func TestKubectlScaleAndRolloutRestartGetOneEventWithTheRightCommand(t *testing.
 		w.settle()
 		all := strings.Join(w.events(), "\n")
 		if strings.Count(all, "ScaleReverted") != scales ||
-			strings.Count(all, "kubectl tau pause "+agentName+" -n "+w.ns+",") != scales ||
+			strings.Count(all, "kubectl tau pause "+agentName+" -n "+w.ns+".") != scales ||
 			strings.Count(all, "RestartIgnored") != restarts ||
 			strings.Count(all, "kubectl tau restart "+agentName) != restarts {
 			t.Errorf("expected %d Events about a scale and %d about a restart, found:\n%s", scales, restarts, all)

@@ -31,7 +31,7 @@ func (r *Reconciler) load(ctx context.Context, key types.NamespacedName) (*v1alp
 	err := r.Client.Get(ctx, key, td)
 	if apierrors.IsNotFound(err) {
 		if last := r.memories.forget(key).WithPosition; last != nil {
-			r.recordEvents(last, status.Deleted(&last.Status))
+			r.recordEvents(last, status.Deleted(last))
 		}
 		r.slots.release(key)
 		return nil, nil

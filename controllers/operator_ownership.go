@@ -49,9 +49,11 @@ func (r *Reconciler) claim(ctx context.Context, td *v1alpha1.TauDaemon) (bool, e
 		if why := r.whyStillActive(ctx, td.Status.Operator); why != "" {
 			r.recordEvents(td, []status.Event{{
 				Type: corev1.EventTypeWarning, Reason: "OtherOperator", Action: "Reconcile",
-				Message: fmt.Sprintf("the operator in namespace %s leaves this agent to the one in namespace %s, %s. "+
-					"Let only one of them watch namespace %s. If that one is gone or no longer watches it, run: "+
-					"kubectl patch taudaemon %s -n %[4]s --subresource=status --type=merge -p '%[6]s'",
+				Message: fmt.Sprintf("two operators watch this agent. The one in namespace %s leaves it to "+
+					"the one in namespace %s, %s. "+
+					"Let only one of them watch namespace %s. If the operator in %[2]s is gone or no longer watches "+
+					"this agent, run "+
+					"kubectl patch taudaemon %[5]s -n %[4]s --subresource=status --type=merge -p '%[6]s'",
 					r.Namespace, td.Status.Operator, why, td.Namespace, td.Name, releasePatch),
 			}})
 			r.memories.put(key, plan.Memory{UID: td.UID, Yielded: r.Clock.Now()})
@@ -71,7 +73,7 @@ func (r *Reconciler) whyStillActive(ctx context.Context, namespace string) strin
 	case apierrors.IsNotFound(err):
 		return ""
 	case err != nil:
-		return "whose Lease it can't read"
+		return "which may still be active (its Lease can't be read)"
 	case lease.Spec.RenewTime == nil || r.Clock.Since(lease.Spec.RenewTime.Time) >= takeoverAfter:
 		return ""
 	}

@@ -53,7 +53,7 @@ func TestSecondOperatorLeavesAnAgentAloneLong(t *testing.T) {
 		t.Error("expected the same StatefulSet and pod, found a change")
 	}
 	events := first.events()
-	const want = "Warning OtherOperator the operator in namespace second leaves this agent to the one in namespace"
+	const want = "Warning OtherOperator two operators watch this agent. The one in namespace second leaves it"
 	if len(events) != 6 || !strings.HasPrefix(events[0], want) {
 		t.Errorf("expected %q every 30 s, found %q", want, events)
 	}

@@ -118,7 +118,8 @@ func checkAgainst(o *plan.Observed, policy *v1alpha1.RiskPolicy) error {
 		all = append(all, violation.Error())
 	}
 	if all != nil {
-		return errors.New(strings.Join(all, "; "))
+		return fmt.Errorf("the manifest breaks the namespace's RiskPolicy (%s). Correct the manifest, or ask the "+
+			"policy's owner to allow it", strings.Join(all, "; "))
 	}
 	return nil
 }

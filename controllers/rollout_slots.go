@@ -91,8 +91,9 @@ func pausedBy(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Problem 
 		if _, failed := showsSlot(&all[i]); failed && other != key {
 			return &plan.Problem{
 				Reason: plan.ReasonUpdateStopped,
-				Message: fmt.Sprintf("the rollout is paused, because TauDaemon %s became unhealthy on the new "+
-					"version: change the operator's --taud-image, or stop that agent", other),
+				Message: fmt.Sprintf("the update to a new version of the daemon is paused, because TauDaemon %s "+
+					"became unhealthy on that version. Set the operator's --taud-image to a working version, or "+
+					"stop that agent to let the update continue", other),
 			}
 		}
 	}

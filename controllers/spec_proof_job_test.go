@@ -265,7 +265,7 @@ func TestPaperRunsUnprovenSpecsAndCannotTakeThemLive(t *testing.T) {
 	w.finishProof(proof.Refuted)
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
 	m := w.condition(v1alpha1.ConditionSpecsProven).Message
-	if !strings.HasPrefix(m, "mode Paper runs these specs unproven") {
+	if !strings.Contains(m, "which only mode Live requires") {
 		t.Errorf("expected a message that the specs run unproven, found %q", m)
 	}
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModeLive })

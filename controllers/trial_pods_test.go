@@ -408,7 +408,7 @@ func TestHeldLimitsGetOneWarningWithTheStopPriceAndTheWaysOut(t *testing.T) {
 		w.restartOperator()
 		w.settle()
 		events := w.events()
-		for _, phrase := range append(phrases, "stop price in force is 97.1235. ", "kubectl tau flatten eth-usd") {
+		for _, phrase := range append(phrases, "stop price is still 97.1235. ", "kubectl tau flatten eth-usd") {
 			if len(events) != 1 || !strings.Contains(events[0], phrase) {
 				t.Errorf("expected one Event with %q, found %q", phrase, events)
 			}

@@ -65,7 +65,7 @@ func TestUndecodableSpecKeepsItsPodAndAccountAndBuysNothingUntilCorrected(t *tes
 	w.restartOperator()
 	w.expectReplaced("with an undecodable spec", false)
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonInvalidConfig)
-	w.expectOneWarning("InvalidConfig " + undecodableSkew)
+	w.expectOneWarning("InvalidConfig the manifest can't be applied. " + undecodableSkew)
 
 	w.annotate(v1alpha1.AnnotationVerb, "flatten")
 	w.settle()
@@ -147,7 +147,7 @@ func TestUndecodablePolicyHoldsEditsBackAndIsNotEnforced(t *testing.T) {
 	w.expectOneWarning("PolicyViolated the agent can't be checked against the RiskPolicy, whose spec.limits")
 
 	settlePolicy()
-	w.expectOneWarning("InvalidConfig kill switch Off: spec.limits.stopLossBps can't be decoded")
+	w.expectOneWarning("InvalidConfig the kill switch is set to Off; spec.limits.stopLossBps can't be decoded")
 	if !meta.IsStatusConditionFalse(policy.Status.Conditions, v1alpha1.ConditionEnforced) {
 		t.Errorf("expected a policy that is not enforced, found %v", policy.Status.Conditions)
 	}

@@ -288,7 +288,7 @@ func TestWayOutOfAnAccountInUseIsOneThatTheAPIServerAccepts(t *testing.T) {
 	second.create(onUniswap(account))
 	second.settle()
 	said := second.condition(v1alpha1.ConditionStalled).Message
-	if !strings.Contains(said, "wait until status.mode is Paper") {
+	if !strings.Contains(said, "set its mode to Paper and wait") {
 		t.Errorf("expected the way over mode Paper, found %q", said)
 	}
 	second.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModePaper })

@@ -400,11 +400,6 @@ func (s *ExchangeStopReport) Open() bool { return s != nil && s.State != Exchang
 // Working reports whether the exchange has confirmed the order. It is false for nil.
 func (s *ExchangeStopReport) Working() bool { return s != nil && s.State == ExchangeStopWorking }
 
-// String describes an open order in a sentence without a full stop.
-func (s *ExchangeStopReport) String() string {
-	return fmt.Sprintf("stop order %s to sell %s at %s is %s", s.OrderID, s.Quantity, s.Trigger, s.State)
-}
-
 // ArchiveReport shows how far the archive lags behind the ledger.
 type ArchiveReport struct {
 	// pendingRecords is how many records of the ledger are not in the archive yet. It is normal for

@@ -28,26 +28,27 @@ func (o *Observed) MayHold() string {
 	case r == nil && o.Pod != nil:
 		return o.ReportState.Detail
 	case r == nil && held != "":
-		return fmt.Sprintf("the agent held %s at its last report", held)
+		return fmt.Sprintf("the agent held %s at its last report", Coins(o.TauDaemon, held))
 	case r == nil:
 		return "the daemon's last report is missing"
 	case r.Position.Quantity == "":
 		return fmt.Sprintf("the position is unknown, because the daemon failed to start (%s)", r.Reason)
 	case r.Position.Quantity == "0" && r.ExchangeStop.Open():
-		return r.ExchangeStop.String()
+		return DescribeStop(o.TauDaemon, r.ExchangeStop)
 	case r.UnresolvedOrder != nil:
 		u := r.UnresolvedOrder
-		text := fmt.Sprintf("the position is unknown, because %s %s has no final status", u.Side, u.ID)
+		text := fmt.Sprintf("the position is unknown, because the exchange has not reported the result of the %s "+
+			"order %s", u.Side, u.ID)
 		if u.LastError != "" {
 			text += " (" + u.LastError + ")"
 		}
 		return text
 	case r.OpenIntent:
-		return "the position is unknown, because an order has no final status"
+		return "the position is unknown, because the exchange has not reported the result of an order"
 	case !holdsNothing(r) && r.Phase == v1alpha1.PhaseHalted:
-		return fmt.Sprintf("the daemon holds %s and is halted (%s)", r.Position.Quantity, r.Reason)
+		return fmt.Sprintf("the daemon holds %s and is halted (%s)", Coins(o.TauDaemon, r.Position.Quantity), r.Reason)
 	case !holdsNothing(r):
-		return fmt.Sprintf("the agent holds %s of the traded coin", r.Position.Quantity)
+		return "the agent holds " + Coins(o.TauDaemon, r.Position.Quantity)
 	case !o.provesFlat(r):
 		return "the daemon has not confirmed yet that it holds no position"
 	}

@@ -138,12 +138,8 @@ func (w *HeadState) halt() string {
 	if w.Rejected == nil {
 		return ""
 	}
-	return clip.Bytes(RejectionText(w.Rejected), longestHalt)
-}
-
-// RejectionText formats a rejection as "REASON: expected X, found Y".
-func RejectionText(r *v1alpha1.RejectedHead) string {
-	return fmt.Sprintf("%s: expected %s, found %s", r.Reason, r.Expected, r.Found)
+	r := w.Rejected
+	return clip.Bytes(fmt.Sprintf("%s: expected %s, found %s", r.Reason, r.Expected, r.Found), longestHalt)
 }
 
 // unknownToDaemon returns the witnessed head to write to the Lease, or zero if the daemon does not

@@ -111,7 +111,8 @@ func nodeProblem(o *Observed) *Problem {
 	if o.DeletedNode == "" {
 		return nil
 	}
-	message := fmt.Sprintf("the ledger's volume was on the deleted node %s, and no archive is known to have the "+
-		"whole ledger. To continue on a new volume, run: kubectl tau recover %s", o.DeletedNode, o.TauDaemon.Name)
+	message := fmt.Sprintf("the agent can't start, because its ledger was on the deleted node %s, and the operator "+
+		"knows of no complete copy in an archive. To continue on a new volume, run kubectl tau recover %s",
+		o.DeletedNode, o.TauDaemon.Name)
 	return &Problem{ReasonNodeDeleted, message}
 }

@@ -143,8 +143,8 @@ func (o *Observed) WhyNotInterrupt() *Problem {
 	}
 	return &Problem{ReasonHoldsPosition,
 		fmt.Sprintf("the update to a new version of the daemon waits until the position is sold, because no stop "+
-			"order at the exchange would protect it during the restart (%s); "+
-			"at %s the update proceeds anyway, and the position is kept", why, end.UTC().Format(time.RFC3339))}
+			"order at the exchange would protect it during the restart. For now, %s. At %s the update proceeds "+
+			"anyway, and the position is kept", why, end.UTC().Format(time.RFC3339))}
 }
 
 // Rollout returns status.rollout as the previous reconcile left it.
@@ -264,7 +264,8 @@ func decideLedger(o *Observed, p *Plan) {
 	if o.mode() == v1alpha1.ModeLive {
 		if why := o.MayHold(); why != "" {
 			p.Held = &Problem{v1alpha1.ReasonChangingMode,
-				"buys are blocked, and mode Paper begins once the live position is sold: " + why + o.paperSwitchHint()}
+				"the agent has stopped buying, and switches to mode Paper once the live position is sold. For " +
+					"now, " + why + o.paperSwitchHint()}
 			return
 		}
 	}
@@ -274,14 +275,16 @@ func decideLedger(o *Observed, p *Plan) {
 	}
 	if !o.nothingRuns() {
 		p.Replicas = 0
-		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("the pod is stopping, and the next one will "+
-			"use the ledger %s", o.Wanted.Template.Ledger)}
+		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("the pod is restarting to apply the new mode or "+
+			"market. Each mode and market has its own ledger, so the agent will now write to the ledger %s",
+			o.Wanted.Template.Ledger)}
 		return
 	}
 	if o.wouldLoseLedger() {
 		p.Replicas = 0
-		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("mode Live begins once PersistentVolumeClaim %s "+
-			"is no longer owned by the resource, so that the live ledger outlives it", o.Claim.Name)}
+		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("mode Live begins once the operator has removed "+
+			"the owner reference from PersistentVolumeClaim %s, so that deleting the agent can't delete its "+
+			"ledger", o.Claim.Name)}
 		return
 	}
 	p.Template = o.Wanted.Template
@@ -296,15 +299,16 @@ func decideLedger(o *Observed, p *Plan) {
 // paperSwitchHint returns the rest of the message about waiting for mode Paper, including how to
 // end the wait.
 func (o *Observed) paperSwitchHint() string {
-	const runAgain = ". Get the live daemon running again: only it can sell and confirm that the position is flat. " +
-		"Other edits wait too. If the daemon needs one of them, set mode back to Live until it runs"
+	const runAgain = ". Get the live daemon running again, because only it can sell the position and confirm the " +
+		"sale. Other edits of the manifest wait too. If the daemon needs such an edit, set mode back to Live until " +
+		"it runs"
 	switch r := o.ReportState.Current(); {
 	case o.Stop.Why != "":
 		return ". The agent is stopped " + o.Stop.Why + runAgain
 	case r == nil || r.Phase != v1alpha1.PhaseRunning:
 		return runAgain
 	}
-	return ". Other edits wait too"
+	return ". Other edits of the manifest wait too"
 }
 
 // LostLive reports whether the StatefulSet was deleted while a live agent was waiting to sell its

@@ -89,7 +89,7 @@ func judgeReport(
 	td *v1alpha1.TauDaemon, lease *coordinationv1.Lease, pod *corev1.Pod, s leaseReport, seen, now time.Time,
 ) ReportState {
 	if s.encoded == "" {
-		return ReportState{Verdict: ReportNone, Detail: "waiting for the daemon's first report to the operator"}
+		return ReportState{Verdict: ReportNone, Detail: "the operator is waiting for the daemon's first report"}
 	}
 	if s.err != nil {
 		return ReportState{Verdict: ReportUndecodable, Detail: s.err.Error()}
@@ -99,12 +99,13 @@ func judgeReport(
 		return ReportState{
 			Verdict: ReportOldPod,
 			Last:    report,
-			Detail:  "waiting for the new pod's first report to the operator",
+			Detail:  "the operator is waiting for the new pod's first report",
 		}
 	}
 	if known := desired.Epoch(td); report.Epoch < known {
 		return ReportState{Verdict: ReportOldEpoch, Last: report,
-			Detail: fmt.Sprintf("the last report is from start number %d of the daemon, which has started %d times",
+			Detail: fmt.Sprintf("the daemon has not reported since its restart (the last report is from run %d, and "+
+				"this is run %d)",
 				report.Epoch, known)}
 	}
 	h := ReportState{Verdict: ReportCurrent, Report: report, Last: report}
@@ -113,7 +114,8 @@ func judgeReport(
 	limit := reportLife(td, lease) + StaleSlack
 	if age := now.Sub(seen); age >= limit {
 		h.Verdict = ReportStale
-		h.Detail = fmt.Sprintf("the daemon has not reported for at least %s, although it should every %s",
+		h.Detail = fmt.Sprintf("the daemon has not reported to the operator for at least %s, so the agent's state "+
+			"is unknown. It normally reports every %s",
 			limit, reportInterval(td, lease))
 	} else {
 		h.Expires = limit - age

@@ -200,7 +200,7 @@ func (u *Outage) Loop() string {
 	if !u.loops() {
 		return ""
 	}
-	text := "pod keeps restarting, and has not worked for a minute in a row"
+	text := "pod keeps restarting, and never works for a full minute"
 	if u.lastFailure != "" {
 		text += ". At its last failure, " + u.lastFailure
 	}

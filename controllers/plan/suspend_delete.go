@@ -74,7 +74,7 @@ func decideStop(o *Observed, p *Plan) {
 	case report != nil && report.Phase == v1alpha1.PhaseStopped && holdsNothing(report):
 		// The next pod would have nothing to sell.
 	case report != nil && report.Phase == v1alpha1.PhaseHalted && !report.Retrying:
-		p.GaveUp = fmt.Sprintf("the daemon is %s and can't sell", report.Phase)
+		p.GaveUp = "the daemon is halted and can't sell"
 	case !o.Memory.FlattenSince.IsZero() && o.Now.Sub(o.Memory.FlattenSince) >= limit:
 		p.GaveUp = fmt.Sprintf("the position was not sold within %s", limit)
 	default:

@@ -231,8 +231,8 @@ func (o *Observed) trialProblem(t *Trial) *Problem {
 	problem := &Problem{v1alpha1.ReasonOnTrial, "the new configuration is being tried in a separate pod. " +
 		"Until it has passed, the agent keeps its earlier configuration and buys nothing"}
 	if t.LastFailure != "" {
-		problem = &Problem{v1alpha1.ReasonTrialFailed, fmt.Sprintf("the new configuration failed its trial: %s. "+
-			"The agent keeps its earlier configuration until you correct that", t.LastFailure)}
+		problem = &Problem{v1alpha1.ReasonTrialFailed, fmt.Sprintf("the new configuration was tried in a separate "+
+			"pod, and failed: %s. The agent keeps its earlier configuration until you correct that", t.LastFailure)}
 	}
 	// Skipping the trial is worth its risk only if a position waits for a new limit, such as a
 	// tighter stop.

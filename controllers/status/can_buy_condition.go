@@ -36,15 +36,25 @@ func canBuy(v view) metav1.Condition {
 				"the daemon checks the exchange account before its next buy (" + r.PreflightFindings + ")"
 		case first.Code == "" && r.Preflight == v1alpha1.PreflightWarning:
 			return true, string(r.Preflight),
-				"the checks before live trading passed with warnings (" + r.PreflightFindings + ")"
+				"the agent may buy, but the checks of its exchange account gave warnings (" + r.PreflightFindings + ")"
 		case first.Code == "":
 			return true, reasonAllowed, "the agent may buy, unless it holds a position or has just sold one"
 		case first.Code == "PreflightNotPassed" && r.Preflight == v1alpha1.PreflightFailed:
-			return false, reasonPreflightFailed, blocksMessage(v, r)
+			return false, reasonPreflightFailed, preflightMessage(v, r)
 		default:
 			return false, asReason(first.Code, v1alpha1.ReasonPaused), blocksMessage(v, r)
 		}
 	})
+}
+
+// preflightMessage is blocksMessage for a report whose first block is a failed preflight.
+func preflightMessage(v view, r *v1alpha1.Report) string {
+	message := "the agent buys nothing until its exchange account has passed the checks for live trading"
+	if findings := orElse(r.PreflightFindings, r.Blocked().Detail); findings != "" {
+		message += " (" + findings + ")"
+	}
+	_, others, _ := strings.Cut(blocksMessage(v, r), "\n")
+	return strings.TrimSpace(message + ". The daemon repeats the checks automatically\n" + others)
 }
 
 // followsQuarantine lists the blocks that would only repeat the cause of a quarantine.
@@ -70,7 +80,7 @@ func quarantined(v view) (string, string, bool) {
 func paused(v view) (string, string, bool) {
 	r := v.o.ReportState.Current()
 	return v1alpha1.ReasonPaused, "buys are blocked, because " + withCommand(v, r, r.Blocked()).String() +
-		". The stops still work", r.State() == v1alpha1.StatePaused
+		". An open position is still sold at its stop-loss", r.State() == v1alpha1.StatePaused
 }
 
 // withCommand returns b with the kubectl command that ends it, which the daemon does not know.

@@ -17,7 +17,8 @@ func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 	preflight := v1alpha1.Block{
 		Code:    "PreflightNotPassed",
 		Kind:    v1alpha1.BlockLimit,
-		Message: "fee: too low",
+		Message: "not passed",
+		Detail:  "fee: too low",
 		Remedy:  "correct it",
 	}
 	killSwitch := v1alpha1.Block{Code: "KillSwitch", Kind: v1alpha1.BlockPause}
@@ -30,11 +31,13 @@ func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 		"none":       {nil, 0, allowed},
 		"a position": {[]v1alpha1.Block{position}, 0, allowed},
 		"a limit": {[]v1alpha1.Block{preflight, position}, 0,
-			"Running False PreflightFailed: fee: too low; correct it (PreflightNotPassed)"},
+			"Running False PreflightFailed: the agent buys nothing until its exchange account has passed the checks " +
+				"for live trading (fee: too low). The daemon repeats the checks automatically"},
 		"a pause": {[]v1alpha1.Block{killSwitch, preflight}, 0,
-			"Paused False KillSwitch: KillSwitch\nfee: too low; correct it (PreflightNotPassed)"},
+			"Paused False KillSwitch: KillSwitch\nnot passed (fee: too low); correct it (PreflightNotPassed)"},
 		"stale": {nil, time.Minute,
-			"Unknown Unknown StaleReport: the daemon has not reported for at least 35s, although it should every 10s"},
+			"Unknown Unknown StaleReport: the daemon has not reported to the operator for at least 35s, so the " +
+				"agent's state is unknown. It normally reports every 10s"},
 	} {
 		s := plantest.New(t)
 		s.Report.Blocks = test.blocks
@@ -55,7 +58,8 @@ func TestCanBuyHasTheWarningsOfThePreflight(t *testing.T) {
 	s.Report.PreflightFindings = "fee: high"
 	o := s.Observed()
 	c := meta.FindStatusCondition(Compute(o, plan.Decide(o), Result{}).Conditions, v1alpha1.ConditionCanBuy)
-	const want = "True PassedWithWarnings: the checks before live trading passed with warnings (fee: high)"
+	const want = "True PassedWithWarnings: the agent may buy, but the checks of its exchange account gave warnings " +
+		"(fee: high)"
 	if got := fmt.Sprintf("%s %s: %s", c.Status, c.Reason, c.Message); got != want {
 		t.Errorf("expected %q, found %q", want, got)
 	}

@@ -47,7 +47,7 @@ func notWorking(v view) (string, string, bool) {
 
 // podRejected: the StatefulSet can't create its pod.
 func podRejected(v view) (string, string, bool) {
-	return v1alpha1.ReasonPodRejected, "no pod runs, and the API server rejects the next one (" +
+	return v1alpha1.ReasonPodRejected, "the agent is not running, because the Kubernetes API server rejects its pod (" +
 		v.done.PodRejected + ")", v.done.PodRejected != ""
 }
 
@@ -82,6 +82,6 @@ func strandedClaim(o *plan.Observed) string {
 	if !o.Unscheduled() || o.TauDaemon.Status.Ledger == nil {
 		return ""
 	}
-	return " (if its volume's node is gone for good, delete that node; " +
-		"if this message stays, run kubectl tau recover " + o.TauDaemon.Name + ")"
+	return ". If the node with the ledger's volume is gone for good, delete that node. If the pod still does not " +
+		"start, run kubectl tau recover " + o.TauDaemon.Name
 }

@@ -53,7 +53,7 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 			oomKilled(s)
 			s.Pod.CreationTimestamp.Time = s.Now.Add(-time.Hour)
 		}, Result{}},
-		"Stalled PodRejected: no pod runs, and the API server rejects the next one (quota)": {
+		"Stalled PodRejected: the agent is not running, because the Kubernetes API server rejects its pod (quota)": {
 			func(s *scene) { s.NoPod = true }, Result{PodRejected: "quota"}},
 		"Pending OnTrial: the new configuration is being tried": {func(s *scene) {
 			s.ChangeEconomics()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/witness"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
@@ -53,8 +54,9 @@ func reportUnusable(v view) (string, string, bool) {
 	switch v.o.ReportState.Verdict {
 	case plan.ReportStale:
 		if v.o.LostToken() {
-			return v1alpha1.ReasonStaleReport, "the daemon can't report, because its ServiceAccount was recreated. " +
-				"The operator replaces the pod automatically, once the daemon's permission to trade has expired", true
+			return v1alpha1.ReasonStaleReport, "the agent's state is unknown, because its ServiceAccount was " +
+				"recreated and its pod has lost access to the Kubernetes API. The operator replaces the pod " +
+				"automatically, once it is sure that the old daemon has stopped trading", true
 		}
 		return v1alpha1.ReasonStaleReport, v.o.ReportState.Detail, true
 	case plan.ReportUndecodable:
@@ -88,9 +90,10 @@ func halted(v view) (string, string, bool) {
 	why, manual := strings.CutSuffix(r.Message, "; the command resume ends this manual halt")
 	if manual && v.o.HeadState.Rejected == nil {
 		return v1alpha1.ReasonHalted,
-			fmt.Sprintf("%s (%s). To end the halt, run kubectl tau resume %s", halt, why, v.o.TauDaemon.Name), true
+			fmt.Sprintf("%s. A user halted it with the note \"%s\". To end the halt, run kubectl tau resume %s",
+				halt, why, v.o.TauDaemon.Name), true
 	}
-	return v1alpha1.ReasonHalted, halt + explainHalt(r) + haltCause(r), true
+	return v1alpha1.ReasonHalted, halt + explainHalt(r, v.o.TauDaemon.Name), true
 }
 
 // haltCause returns the reason and the message of a halt in parentheses, or "" if it has neither.
@@ -111,8 +114,13 @@ func ledgerRejected(v view) (string, string, bool) {
 	if r == nil {
 		return "", "", false
 	}
-	return r.Reason, fmt.Sprintf("the daemon is ordered to halt, because %s. The details are in "+
-		"status.rejectedHead (expected %s, found %s)", explainLedgerFault(r.Reason), r.Expected, r.Found), true
+	message := fmt.Sprintf("the operator halts all trading of this agent, because %s. %s",
+		ledgerFault(r.Reason), ledgerRemedy(r.Reason, v.o.TauDaemon.Name))
+	message += detailsFollow + "see status.rejectedHead"
+	if r.Reason == witness.ReasonNewOrigin {
+		message += ". The annotation that accepts this ledger is " + v1alpha1.AnnotationAcceptLedger + "=" + r.Origin
+	}
+	return r.Reason, message, true
 }
 
 // ledgerConsistent returns the condition about the reported head. Without a current report it is
@@ -141,8 +149,8 @@ func ledgerConsistent(v view) metav1.Condition {
 		c.Message = "the daemon reports no ledger"
 	case w.Unproven():
 		c.Reason = w.Verdict.Reason
-		c.Message = fmt.Sprintf("the operator waits for the daemon's proof that the ledger's newest records "+
-			"continue the earlier ones (%s)", w.Verdict.Message())
+		c.Message = "the operator waits for the daemon's proof that the ledger's newest records continue the " +
+			"earlier ones" + detailsFollow + w.Verdict.Message()
 	default:
 		c.Status = metav1.ConditionTrue
 		c.Reason = plan.ReasonWitnessed

@@ -18,15 +18,16 @@ func failingOver(v view) (string, string, bool) {
 	if v.p.Failover.Standby == 0 {
 		return "", "", false
 	}
-	return plan.ReasonFailingOver, fmt.Sprintf("%s. The standby pod %s-0 %s", silentDaemon(v.o),
+	return plan.ReasonFailingOver, fmt.Sprintf("%s. The replacement pod %s-0 %s", silentDaemon(v.o),
 		desired.InstanceName(v.o.TauDaemon.Name, v.p.Failover.Standby), standbyProgress(v)), true
 }
 
 // failoverStuck: the agent gets no further standby, or its standby is rejected, refuses to take over or is late.
 func failoverStuck(v view) (string, string, bool) {
 	if v.p.Failover.Limited {
-		return plan.ReasonFailoverLimit, fmt.Sprintf("%s. It gets no standby, because failovers have left %d volumes "+
-			"within a day. Find the cause, and then run: %s", silentDaemon(v.o), plan.KeptPerDay, deleteKept(v)), true
+		return plan.ReasonFailoverLimit, fmt.Sprintf("%s. The operator starts no replacement pod, because the agent "+
+			"has already failed over %d times within a day. Find the cause. To allow failovers again, delete the "+
+			"old volumes with %s", silentDaemon(v.o), plan.KeptPerDay, deleteKept(v)), true
 	}
 	reason, message, is := failingOver(v)
 	r := v.o.ReportOf(v.o.Others[v.p.Failover.Standby].Pod)
@@ -40,7 +41,7 @@ func failoverStuck(v view) (string, string, bool) {
 }
 
 func silentDaemon(o *plan.Observed) string {
-	text := "the daemon on node " + o.Node() + " is silent"
+	text := "the daemon on node " + o.Node() + " has stopped reporting"
 	if failure := plan.PodFailure(o.Pod); failure != "" {
 		text += ", and " + failure
 	}
@@ -59,11 +60,11 @@ func standbyProgress(v view) string {
 	case standby.Set == nil:
 		return "is about to be created"
 	case plan.PodFailure(standby.Pod) != "":
-		return "does not run yet: " + plan.PodFailure(standby.Pod)
+		return "does not run yet, because " + plan.PodFailure(standby.Pod)
 	case r != nil && r.Phase == v1alpha1.PhaseHalted:
 		return "is halted" + haltCause(r)
 	}
-	return "has started, and reports once it has restored the ledger and the old daemon can no longer trade"
+	return "has started, and takes over once it has restored the ledger and the old daemon can no longer trade"
 }
 
 // nodeUnreachable: the pod's node is dead or cut off, and no standby will come.
@@ -72,8 +73,9 @@ func nodeUnreachable(v view) (string, string, bool) {
 	if !o.Stranded(o.Pod) || o.ReportState.Current() != nil || o.MayFailOver() && v.p.Replicas > 0 {
 		return "", "", false
 	}
-	return v1alpha1.ReasonStaleReport, fmt.Sprintf("node %[1]s does not respond. If it is off for good, run kubectl "+
-		"delete node %[1]s. If the volume can't follow the pod, then run kubectl tau recover %[2]s",
+	return v1alpha1.ReasonStaleReport, fmt.Sprintf("the agent's state is unknown, because its node %[1]s does not "+
+		"respond. If the node is off for good, run kubectl delete node %[1]s so that the pod can start elsewhere. "+
+		"If the ledger was on that node's own disk, also run kubectl tau recover %[2]s to continue on a new volume",
 		o.Node(), o.TauDaemon.Name), true
 }
 
@@ -83,8 +85,9 @@ func volumeKept(v view) metav1.Condition {
 		Type:   v1alpha1.ConditionVolumeKept,
 		Status: metav1.ConditionTrue,
 		Reason: plan.ReasonFailedOver,
-		Message: "a failover has left a volume, which may have records that the archive lacks. " +
-			"When you no longer need them, run: " + deleteKept(v),
+		Message: "the agent has moved to a new pod and volume. Its old volume is kept, because it may hold ledger " +
+			"records that were not backed up to the archive. When you no longer need those records, run " +
+			deleteKept(v),
 	}
 }
 

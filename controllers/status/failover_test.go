@@ -40,11 +40,14 @@ func TestStatusOfADeadNodeSaysWhatComesNext(t *testing.T) {
 		change func(*plan.Observed)
 		want   v1alpha1.State
 	}{
-		"worker-1 is silent. The standby pod eth-usd-taud-5": {keeps(4, time.Hour), v1alpha1.StatePending},
-		"pod eth-usd-taud-6-0 is about to be created":        {keeps(5, 24*time.Hour), v1alpha1.StatePending},
-		"pvc --wait=false -n trading eth-usd-taud eth-usd-t": {keeps(5, 23*time.Hour), v1alpha1.StateStalled},
-		"pod eth-usd-taud-1-0 is halted":                     {retries, v1alpha1.StatePending},
-		"is halted (ArchiveUnusable)":                        {halts, v1alpha1.StateStalled},
+		"worker-1 has stopped reporting. The replacement pod eth-usd-taud-5": {keeps(4, time.Hour),
+			v1alpha1.StatePending},
+		"pod eth-usd-taud-6-0 is about to be created": {keeps(5, 24*time.Hour),
+			v1alpha1.StatePending},
+		"pvc --wait=false -n trading eth-usd-taud eth-usd-t": {keeps(5, 23*time.Hour),
+			v1alpha1.StateStalled},
+		"pod eth-usd-taud-1-0 is halted": {retries, v1alpha1.StatePending},
+		"is halted (ArchiveUnusable)":    {halts, v1alpha1.StateStalled},
 		"pod eth-usd-taud-1-0 ": {
 			func(o *plan.Observed) { o.Now = o.Now.Add(9 * time.Minute) }, v1alpha1.StateStalled,
 		},

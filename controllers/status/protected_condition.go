@@ -18,25 +18,26 @@ const reasonStopLeft = "ExchangeStopLeft"
 // Without a running daemon it is Unknown, because the order may have been filled or cancelled
 // since.
 func protected(v view, stop *v1alpha1.ExchangeStopReport) metav1.Condition {
+	td := v.o.TauDaemon
 	c := reported(v, v1alpha1.ConditionProtected, func(r *v1alpha1.Report) (bool, string, string) {
 		switch {
 		case stop.Open():
-			return stop.Working(), asReason(string(stop.State), plan.ReasonAsReported), stop.String()
+			return stop.Working(), asReason(string(stop.State), plan.ReasonAsReported), plan.DescribeStop(td, stop)
 		case r.Position.Missing != "":
-			return false, v1alpha1.ReasonNoExchangeStop, fmt.Sprintf("the account lacks %s of the position, "+
-				"so nothing guards those coins", r.Position.Missing)
+			return false, v1alpha1.ReasonNoExchangeStop, fmt.Sprintf("the exchange account lacks %s of the "+
+				"position, so no stop order protects those coins", plan.Coins(td, r.Position.Missing))
 		case r.Position.Quantity == "0":
 			return false, v1alpha1.ReasonFlat, "there is no position to protect"
 		case stop.Skipped:
 			return false, v1alpha1.ReasonExchangeStopSkipped, fmt.Sprintf("no stop order is placed for the position "+
 				"of %s, so nothing sells it while the daemon is down; the loss limits cover the whole position",
-				r.Position.Quantity)
+				plan.Coins(td, r.Position.Quantity))
 		}
 		return false, v1alpha1.ReasonNoExchangeStop, fmt.Sprintf("the position of %s has no stop order at the exchange",
-			r.Position.Quantity)
+			plan.Coins(td, r.Position.Quantity))
 	})
 	if c.Status == metav1.ConditionUnknown && stop.Open() {
-		c.Message += "; at the last report, " + stop.String()
+		c.Message += ". According to the last report, " + plan.DescribeStop(td, stop)
 	}
 	return c
 }
@@ -56,9 +57,9 @@ func stopLeft(before, after *v1alpha1.TauDaemonStatus) (Event, bool) {
 		return Event{}, false
 	}
 	return Event{corev1.EventTypeWarning, reasonStopLeft, "Stop",
-		fmt.Sprintf("the agent is %s, but its stop order stays at the exchange, and may still sell if the price "+
-			"falls. Until a daemon runs again, nothing moves or replaces it. Cancel it before you sell manually "+
-			"(last report: %s)", is, after.ExchangeStop)}, true
+		fmt.Sprintf("the agent is %s, but its stop-loss order stays at the exchange, and may still sell the "+
+			"position if the price falls to %s. If you want to sell manually, first cancel that order at the "+
+			"exchange. Its client order ID is %s", is, after.ExchangeStop.Trigger, after.ExchangeStop.OrderID)}, true
 }
 
 // LeavesPosition reports whether deleting a resource with the status s may leave a live position or
@@ -67,19 +68,23 @@ func LeavesPosition(s *v1alpha1.TauDaemonStatus) bool {
 	return s.Mode == v1alpha1.ModeLive && s.Position != nil && (s.Position.Quantity != "0" || s.ExchangeStop.Open())
 }
 
-// Deleted returns the Events for the deletion of a resource whose last status was s.
-func Deleted(s *v1alpha1.TauDaemonStatus) []Event {
+// Deleted returns the Events for the deletion of td.
+func Deleted(td *v1alpha1.TauDaemon) []Event {
+	s := &td.Status
 	if !LeavesPosition(s) {
 		return nil
 	}
-	stop := "no exchange stop guards it. Sell it manually"
+	coins := "coins"
+	if held := plan.LastHeld(s.Position); held != "" {
+		coins = plan.Coins(td, held)
+	}
+	stop := "No stop-loss order protects them"
+	manually := "Otherwise, sell the coins at the exchange yourself"
 	if s.ExchangeStop.Open() {
-		stop = s.ExchangeStop.String() + ". Cancel that order before you sell manually"
+		stop = "According to its last report, " + plan.DescribeStop(td, s.ExchangeStop)
+		manually = "To sell manually instead, first cancel that order. Its client order ID is " + s.ExchangeStop.OrderID
 	}
-	return []Event{
-		{corev1.EventTypeWarning, "PositionLeft", "Delete", fmt.Sprintf("the agent is deleted, but may have left "+
-			"coins unsold. At its last report, the position was %s, and %s, or create the agent again under this "+
-			"name, so that it continues from its volume claim, which is kept",
-			orElse(plan.LastHeld(s.Position), s.Position.Quantity), stop)},
-	}
+	message := fmt.Sprintf("the agent is deleted, but may have left %s unsold. %s. If you create the agent again "+
+		"under the same name, it takes the position back. %s", coins, stop, manually)
+	return []Event{{corev1.EventTypeWarning, "PositionLeft", "Delete", message}}
 }

@@ -81,7 +81,8 @@ func TestProtectedIsTrueOnlyForAWorkingStopInACurrentReport(t *testing.T) {
 			}
 			named := 0
 			for _, e := range append(Transitions(working, first), Transitions(first, second)...) {
-				if e.Reason == reasonStopLeft && strings.Contains(e.Message, "3f9c to sell 0.25 at 1920.6") {
+				if e.Reason == reasonStopLeft && strings.Contains(e.Message, "falls to 1920.6") &&
+					strings.HasSuffix(e.Message, "ID is 3f9c") {
 					named++
 				}
 			}
@@ -95,28 +96,34 @@ func TestProtectedIsTrueOnlyForAWorkingStopInACurrentReport(t *testing.T) {
 func TestPaperStopIsNotLeftAnywhere(t *testing.T) {
 	working, suspended, _ := afterAWorkingStop(t, func(s *scene) { s.TD.Spec.Suspend = true })
 	suspended.Mode = v1alpha1.ModePaper
-	if e, left := stopLeft(working, suspended); left || Deleted(suspended) != nil {
-		t.Errorf("expected no Event, found %+v and %+v", e, Deleted(suspended))
+	td := &v1alpha1.TauDaemon{Status: *suspended}
+	if e, left := stopLeft(working, suspended); left || Deleted(td) != nil {
+		t.Errorf("expected no Event, found %+v and %+v", e, Deleted(td))
 	}
 }
 
 func TestDeletionNamesThePositionAndItsStop(t *testing.T) {
-	stop := &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking}
+	stop := &v1alpha1.ExchangeStopReport{
+		State: v1alpha1.ExchangeStopWorking, OrderID: "3f9c", Quantity: "2", Trigger: "97",
+	}
 	for _, c := range []struct {
 		quantity string
 		stop     *v1alpha1.ExchangeStopReport
 		want     string
 	}{
 		{"0", nil, ""},
-		{"2", nil, "position was 2, and no exchange stop guards it"},
-		{v1alpha1.QuantityUnknown, nil, "position was unknown"},
-		{"2", stop, "position was 2, and " + stop.String()},
+		{"2", nil, "left 2 ETH unsold. No stop-loss order protects them"},
+		{v1alpha1.QuantityUnknown, nil, "left coins unsold"},
+		{"2", stop, "the exchange has a stop-loss order to sell 2 ETH if the price falls to 97 USD"},
+		{"2", stop, "Its client order ID is 3f9c"},
 	} {
-		got := Deleted(&v1alpha1.TauDaemonStatus{
+		td := &v1alpha1.TauDaemon{Spec: v1alpha1.TauDaemonSpec{Market: "ETH/USD"}}
+		td.Status = v1alpha1.TauDaemonStatus{
 			Mode:         v1alpha1.ModeLive,
 			Position:     &v1alpha1.PositionReport{Quantity: c.quantity},
 			ExchangeStop: c.stop,
-		})
+		}
+		got := Deleted(td)
 		if (got == nil) != (c.want == "") || got != nil && !strings.Contains(got[0].Message, c.want) {
 			t.Errorf("a position of %s: expected an Event with %q, found %+v", c.quantity, c.want, got)
 		}

@@ -29,7 +29,8 @@ func outsidePolicy(v view) (string, string, bool) {
 		return "", "", false
 	}
 	return v1alpha1.ReasonPolicyViolated,
-		"the daemon buys nothing, because it is outside the RiskPolicy (" + r.Policy.Message + ")", true
+		"the agent buys nothing, because its settings break the namespace's RiskPolicy (" + r.Policy.Message +
+			"). Correct the manifest, or ask the policy's owner to allow it", true
 }
 
 // member is an agent name that a RiskPolicy covers. Its TauDaemon may not exist.
@@ -74,13 +75,15 @@ func OfPolicy(policy *v1alpha1.RiskPolicy, agents []v1alpha1.TauDaemon, now time
 		s.Agents = append(s.Agents, a)
 		switch exposed := a.Exposure != "" && a.Exposure != "0"; {
 		case exposed && (!m.current || desired.MarketOf(m.td) != a.Market):
-			unguarded = append(unguarded, fmt.Sprintf("%s is %s, and its last exposure in %q is %s",
-				name, a.State, a.Market, a.Exposure))
+			unguarded = append(unguarded,
+				fmt.Sprintf("the agent %s is %s, so its position in %q may be unprotected (last known value: %s)",
+					name, a.State, a.Market, a.Exposure))
 		case m.mayTrade() &&
 			(!m.current || !m.td.Status.Policy.Saw(policy) || m.td.Status.Policy.KillSwitch != s.KillSwitch):
-			notSeen = append(notSeen, fmt.Sprintf("%s is %s, and has no current report of this policy", name, a.State))
+			notSeen = append(notSeen, fmt.Sprintf("the agent %s is %s, and has not confirmed that it follows the "+
+				"current policy", name, a.State))
 		case exposed && m.mustSell():
-			unsold = append(unsold, fmt.Sprintf("%s must sell, and its exposure in %q is %s",
+			unsold = append(unsold, fmt.Sprintf("the agent %s has yet to sell its position in %q (value: %s)",
 				name, a.Market, a.Exposure))
 		}
 		if m.paper && !paperCounts {
@@ -108,7 +111,7 @@ func OfPolicy(policy *v1alpha1.RiskPolicy, agents []v1alpha1.TauDaemon, now time
 	}
 
 	c := enforced(policy, unguarded, unsold, notSeen)
-	c.Message = "kill switch " + switchName(&s) + ": " + c.Message
+	c.Message = "the kill switch is set to " + switchName(&s) + "; " + c.Message
 	c.ObservedGeneration = policy.Generation
 	c.LastTransitionTime = metav1.NewTime(now.Truncate(time.Second))
 	meta.SetStatusCondition(&s.Conditions, c)
@@ -180,14 +183,18 @@ func SwitchEvent(before, after *v1alpha1.RiskPolicyStatus) *Event {
 			Type:    corev1.EventTypeNormal,
 			Reason:  "KillSwitchLifted",
 			Action:  "Lift",
-			Message: "the kill switch " + switchName(before) + " is lifted",
+			Message: "the kill switch is lifted, and no longer blocks buys. It was set to " + switchName(before),
 		}
+	}
+	effect := "stop buying, but may still sell"
+	if after.KillSwitch == v1alpha1.KillSwitchFlatten {
+		effect = "sell their positions and stop buying"
 	}
 	return &Event{
 		Type:    corev1.EventTypeWarning,
 		Reason:  "KillSwitchSet",
 		Action:  "Set",
-		Message: "the kill switch is " + switchName(after),
+		Message: "the kill switch is set to " + switchName(after) + ", so the agents under this policy " + effect,
 	}
 }
 

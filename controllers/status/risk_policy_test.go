@@ -198,12 +198,12 @@ func TestPolicyNamesItsKillSwitchAlsoWithoutTheAnnotation(t *testing.T) {
 		latched    int64 // in both agents
 		want       string
 	}{
-		{"Pause 7", 0, "KillSwitchSet False kill switch Pause (incident 7)"},
-		{"Pause 7", 7, " True kill switch Pause (incident 7)"},
-		{"", 7, " True kill switch Pause (incident 7)"},
-		{"Off 6", 7, " True kill switch Pause (incident 7)"},
-		{"Off 7", 7, "KillSwitchLifted False kill switch Off"},
-		{"Off 7", 0, " True kill switch Off"},
+		{"Pause 7", 0, "KillSwitchSet False the kill switch is set to Pause (incident 7)"},
+		{"Pause 7", 7, " True the kill switch is set to Pause (incident 7)"},
+		{"", 7, " True the kill switch is set to Pause (incident 7)"},
+		{"Off 6", 7, " True the kill switch is set to Pause (incident 7)"},
+		{"Off 7", 7, "KillSwitchLifted False the kill switch is set to Off"},
+		{"Off 7", 0, " True the kill switch is set to Off"},
 	} {
 		d.policy.Annotations = nil
 		if step.annotation != "" {
@@ -221,7 +221,7 @@ func TestPolicyNamesItsKillSwitchAlsoWithoutTheAnnotation(t *testing.T) {
 		d.refresh()
 		event := cmp.Or(SwitchEvent(&before, &d.policy.Status), &Event{})
 		c := d.policy.Status.Conditions[0]
-		if got := fmt.Sprintf("%s %s %s", event.Reason, c.Status, c.Message); !strings.HasPrefix(got, step.want+":") {
+		if got := fmt.Sprintf("%s %s %s", event.Reason, c.Status, c.Message); !strings.HasPrefix(got, step.want+";") {
 			t.Errorf("%q with incident %d latched: want %q, got %q", step.annotation, step.latched, step.want, got)
 		}
 	}

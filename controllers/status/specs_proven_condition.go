@@ -25,12 +25,12 @@ func specsProven(v view) metav1.Condition {
 	switch {
 	case o.Proof.Request == nil:
 		c.Reason = v1alpha1.ReasonInvalidConfig
-		c.Message = "no proof runs while the configuration is invalid"
+		c.Message = "your Tau specs can't be checked until you correct the manifest; see the Stalled condition"
 		return c
 	case s == nil:
 		c.Status = metav1.ConditionTrue
 		c.Reason = plan.ReasonBundled
-		c.Message = "the specs equal the bundled ones"
+		c.Message = "your Tau specs are the same as the built-in ones, which are already proven"
 		return c
 	}
 	c.Reason = orElse(s.Outcome, v1alpha1.ReasonProving)
@@ -43,14 +43,15 @@ func specsProven(v view) metav1.Condition {
 		c.Status = metav1.ConditionFalse
 	}
 	if o.TauDaemon.Spec.Mode != v1alpha1.ModeLive {
-		c.Message = "mode Paper runs these specs unproven; " + c.Message
+		c.Message = "your Tau specs have not passed the safety proof, which only mode Live requires; " + c.Message
 	}
 	return c
 }
 
 // proving: a Live agent waits for the proof of its specs.
 func proving(v view) (string, string, bool) {
-	return v1alpha1.ReasonProving, "the specs trade Live only after they are proven: see the SpecsProven condition",
+	return v1alpha1.ReasonProving, "your own Tau specs may trade real money only after their safety proof, which " +
+			"has not finished. The SpecsProven condition shows its progress",
 		v.proof().Running() && v.o.TauDaemon.Spec.Mode == v1alpha1.ModeLive
 }
 

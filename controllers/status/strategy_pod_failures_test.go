@@ -53,7 +53,7 @@ func TestReadyCoversTheStrategysPod(t *testing.T) {
 		// want has the state, Ready, Healthy and the column BUYS.
 		want, words string
 	}{
-		{"serving", changes{strategyRuns(0, true)}, up, "running as specified"},
+		{"serving", changes{strategyRuns(0, true)}, up, "agent is running"},
 		{"no pod", changes{creating, func(s *scene) { s.Strategy.Pod = nil }}, starting, "not been created"},
 		{"no node", changes{creating, lacks(corev1.PodScheduled)}, starting, "not scheduled (no node)"},
 		{"loading", changes{strategyRuns(time.Minute, false)}, starting, "not listening"},
@@ -65,7 +65,7 @@ func TestReadyCoversTheStrategysPod(t *testing.T) {
 		{"restarted", changes{strategyRuns(0, false), crashed}, down, "code 137"},
 		{"listening between crashes", changes{strategyRuns(59*time.Second, true), crashed}, down, "code 137"},
 		{"silent after a crash", changes{strategyRuns(time.Minute, false), crashed}, down, "code 137"},
-		{"recovered", changes{strategyRuns(time.Minute, true), crashed, old}, up, "running as specified"},
+		{"recovered", changes{strategyRuns(time.Minute, true), crashed, old}, up, "agent is running"},
 		{"dead node", changes{strategyRuns(0, true), old, lacks(corev1.PodReady)}, down, "not ready"},
 		{"quarantined too", changes{backOff, unhealthy, func(s *scene) { s.Report.Blocks = inQuarantine }}, down, ""},
 		{"no prices either", changes{backOff, func(s *scene) { s.Report.OracleFresh = false }}, down, ""},

@@ -34,7 +34,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 	}
 
 	if c := newStall(before, after); c != nil {
-		add(warning, c.Reason, "Stall", c.Message)
+		add(warning, c.Reason, "Stall", withoutDetails(c))
 	} else if after.Rollout.LimitsHeld && !before.Rollout.LimitsHeld {
 		c := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionReady)
 		add(warning, c.Reason, "HoldLimits", c.Message)
@@ -44,7 +44,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		blocks = *c
 	}
 	if c, yes := became(v1alpha1.ConditionLedgerConsistent, metav1.ConditionFalse); yes {
-		add(warning, c.Reason, "Reject", c.Message)
+		add(warning, c.Reason, "Reject", withoutDetails(c))
 	}
 	if was := meta.FindStatusCondition(before.Conditions,
 		v1alpha1.ConditionCanBuy); blocks.Reason == reasonPreflightFailed &&
@@ -59,12 +59,11 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		add(updateWaits[is.Reason], is.Reason, "Update", is.Message)
 	}
 	if before.RejectedHead != nil && after.RejectedHead == nil {
-		add(normal, "LedgerAccepted", "Witness", fmt.Sprintf("The operator accepts the agent's ledger again, "+
-			"so the ledger no longer keeps the agent halted. The earlier fault was %s",
-			plan.RejectionText(before.RejectedHead)))
+		add(normal, "LedgerAccepted", "Witness", "The operator has accepted the agent's ledger, and lifts its halt. "+
+			"It had halted the agent after finding that "+ledgerFault(before.RejectedHead.Reason)+".")
 	}
 	if before.Quarantine != nil && after.Quarantine == nil && after.Position != nil { // else another ledger begins
-		add(normal, "Released", "Release", "The quarantine has ended.")
+		add(normal, "Released", "Release", "The quarantine has ended, and no longer blocks buys.")
 	}
 	if c, yes := became(v1alpha1.ConditionReady, metav1.ConditionUnknown); yes {
 		add(warning, c.Reason, "Observe", c.Message)
@@ -80,7 +79,8 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		add(normal, "Booted", "Boot", "The daemon has started in the pod "+after.Daemon.Pod+".")
 	}
 	if before.Mode != "" && before.Mode != after.Mode {
-		add(normal, "ModeChanged", "ChangeMode", fmt.Sprintf("the mode changed from %s to %s", before.Mode, after.Mode))
+		add(normal, "ModeChanged", "ChangeMode", fmt.Sprintf("the agent's mode has changed from %s to %s",
+			before.Mode, after.Mode))
 	}
 	ready := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionReady)
 	if before.State == after.State {

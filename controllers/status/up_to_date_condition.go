@@ -42,7 +42,8 @@ func upToDate(v view) metav1.Condition {
 		c.Message = message
 	case v.done.ResizeError != "":
 		c.Reason = plan.ReasonVolumeTooSmall
-		c.Message = "up to date, except that the volume could not be expanded; revert spec.ledger.volume.size, " +
+		c.Message = "the manifest is applied, but the ledger's volume could not be expanded. Revert " +
+			"spec.ledger.volume.size, " +
 			"or allow expansion in the storage class (" + v.done.ResizeError + ")"
 	case v.o.Pod == nil:
 		c.Message = fmt.Sprintf("the next pod will run the latest manifest (generation %d)",
@@ -86,12 +87,12 @@ func frozen(v view) (string, string, bool) {
 	if v.p.Stalled == nil || v.o.Wanted != nil && v.o.PodDigest() == v.o.Wanted.Template.Digest {
 		return "", "", false
 	}
-	return v.p.Stalled.Reason, "the latest manifest has not been applied: see the Stalled condition", true
+	return v.p.Stalled.Reason, "the latest manifest has not been applied. The Stalled condition says why", true
 }
 
 // notApplied: the API server did not accept the wanted template, or something that its pod needs.
 func notApplied(v view) (string, string, bool) {
-	const keeps = "the pod keeps its configuration ("
+	const keeps = "the pod keeps its earlier configuration, because the change could not be applied ("
 	switch {
 	case v.done.Err == nil || v.o.Wanted == nil || v.o.PodDigest() == v.o.Wanted.Template.Digest:
 		return "", "", false

@@ -12,7 +12,7 @@ func TestOutsideThePolicyOfItsFileADaemonOnlyGuards(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(*config.Config){
 		"a typo": func(c *config.Config) { c.BadPolicy = errors.New("a typo") },
-		"spec.economics.capital: expected at most 1 ": func(c *config.Config) {
+		"spec.economics.capital: the RiskPolicy requires at most 1,": func(c *config.Config) {
 			c.Policy = &v1alpha1.RiskPolicy{}
 			c.Policy.Spec.Allocations = []v1alpha1.Allocation{{Name: c.Resource.Name, Capital: "1"}}
 		},

@@ -78,7 +78,7 @@ var remedies = map[reason.Code]struct {
 	reason.SellNotPermitted:    {Limit, "check the API key's permissions, or create a new key for the agent alone"},
 	reason.SpecsNotProven:      {Limit, "wait for the proof, or correct the specs"},
 	reason.EngineUnavailable:   {Limit, "see the log if it lasts"},
-	reason.PreflightNotPassed:  {Limit, "correct any finding; it is repeated by itself"},
+	reason.PreflightNotPassed:  {Limit, "the daemon repeats the checks until they pass"},
 	reason.Warning:             {Limit, "if the warning lasts, correct its cause"},
 	reason.StopTooWide:         {Limit, "tighten that limit"},
 	reason.StopTooSmall:        {Limit, "buy more at a time"},

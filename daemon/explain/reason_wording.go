@@ -26,7 +26,7 @@ var reasons = map[reason.Code]string{
 	reason.NotArchived:         "the archive can't be written",
 	reason.SpecsNotProven:      "the specs are not proven",
 	reason.EngineUnavailable:   "the Tau binary is not running",
-	reason.PreflightNotPassed:  "the preflight has not passed",
+	reason.PreflightNotPassed:  "the account checks have not passed yet",
 	reason.KillSwitch:          "the RiskPolicy's kill switch is engaged",
 	reason.Paused:              "the agent is paused",
 	reason.OrderUnrecorded:     "the exchange has a TauDaemon order that this agent had not recorded",

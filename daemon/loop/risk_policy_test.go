@@ -638,7 +638,7 @@ func TestVerdictDoesNotOutliveItsConfiguration(t *testing.T) {
 	d.stored.Spec.Allocations = nil
 	d.poll()
 	d.Must(d.Loop.Between(t.Context())) // records the violation
-	d.expectVerdict(v1alpha1.PolicyViolated, "expected a name with an allocation")
+	d.expectVerdict(v1alpha1.PolicyViolated, "the RiskPolicy requires a name with an allocation")
 	d.Stop()
 	d.Spec += "risk: {stopLossBps: 300}\n"
 	d.Policy = policy.NewPoller(policy.Options{

@@ -41,7 +41,7 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 	if i >= 0 && report.Preflight == v1alpha1.PreflightPending {
 		pending := blocks[i]
 		pending.Kind = explain.Trade
-		pending.Remedy = "it runs before the next buy"
+		pending.Remedy = "the daemon checks the exchange account before the next buy"
 		blocks = append(slices.Delete(blocks, i, i+1), pending)
 	}
 	for _, b := range blocks {

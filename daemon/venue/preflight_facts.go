@@ -59,6 +59,10 @@ type Fact[T any] struct {
 // Known returns a fact with that value.
 func Known[T any](value T) Fact[T] { return Fact[T]{Value: value, Known: true} }
 
+// HeldForRateLimit ends the error text of a request that an adapter has not sent because of its own
+// pacing. Facts and accounts carry their errors as text.
+const HeldForRateLimit = "waiting, to stay within the exchange's rate limit"
+
 // Failed returns a fact whose request failed.
 func Failed[T any](err error) Fact[T] { return Fact[T]{Err: err.Error()} }
 

@@ -20,9 +20,9 @@ func TestCheckJudgesAnAgentByThePolicyInItsFile(t *testing.T) {
 		{"2-one-account-eth.yaml", policy, 0, "risk policy     valid, and not violated"},
 		{"1-capital.yaml", "", 0, "loss limits     30 USD in any 24 hours, and 150 USD in total"},
 		{"5-higher-limit.yaml", policy, 2,
-			"both.yaml:12: spec.risk.maxLossPerDay: expected at most 90 by RiskPolicy default, found 400"},
-		{"5-another-name.yaml", policy, 2, "metadata.name: expected a name with an allocation"},
-		{"5-another-market.yaml", policy, 2, "spec.market: expected ETH/USD"},
+			"both.yaml:12: spec.risk.maxLossPerDay: the RiskPolicy requires at most 90, but the agent has 400"},
+		{"5-another-name.yaml", policy, 2, "metadata.name: the RiskPolicy requires a name with an allocation"},
+		{"5-another-market.yaml", policy, 2, "spec.market: the RiskPolicy requires ETH/USD"},
 		{"1-capital.yaml", strings.Replace(policy, "5000", "3999", 1), 2,
 			"both.yaml:21: spec.allocations: must not sum to more than the budget"},
 		{"1-capital.yaml", policy + "---\n" + policy, 2, "expected at most one YAML document of kind RiskPolicy"},
@@ -47,7 +47,7 @@ func TestCheckJudgesALiveManifestWithoutItsSecrets(t *testing.T) {
 		{"03-live-kraken/agent.yaml", "", "", 2, `secretRef: the Secret "kraken" is missing`},
 		{"03-live-kraken/agent.yaml", "", "--manifest-only", 0, "largest buy"},
 		{"04-live-uniswap/agent.yaml", "", "--manifest-only", 0, "largest buy"},
-		{"17-risk-policy/5-higher-limit.yaml", policy, "--manifest-only", 2, "expected at most 90 by RiskPolicy"},
+		{"17-risk-policy/5-higher-limit.yaml", policy, "--manifest-only", 2, "the RiskPolicy requires at most 90"},
 		{"03-live-kraken/agent.yaml", "", "--manifest-only --venue", 2, "use only one of"},
 	} {
 		work := t.TempDir()

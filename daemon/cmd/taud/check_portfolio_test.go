@@ -32,7 +32,7 @@ func TestFileIsCheckedAsAWholeAndUnderItsPolicy(t *testing.T) {
 	const (
 		backtest = "backtest --data btc=sp500-daily --data eth=sp500-daily"
 		dropped  = "agent.yaml:14: spec.risk: eth has no loss limits, but btc has."
-		violated = "spec.economics.capital: expected at most 300 by RiskPolicy default, found 301"
+		violated = "spec.economics.capital: the RiskPolicy requires at most 300, but the agent has 301"
 	)
 	for _, c := range []struct {
 		args, old, edited string

@@ -64,7 +64,7 @@ const none = "none"
 type judgement struct{ Problems }
 
 func (j *judgement) expect(path string, expected, found any) {
-	j.Add(path, "expected %v by RiskPolicy %s, found %v", expected, v1alpha1.RiskPolicyName, found)
+	j.Add(path, "the RiskPolicy requires %v, but the agent has %v", expected, found)
 }
 
 func (j *judgement) checkAllocation(name string, s *v1alpha1.TauDaemonSpec, a *v1alpha1.Allocation) {

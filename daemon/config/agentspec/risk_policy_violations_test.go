@@ -21,7 +21,8 @@ limits: {stopLossBps: 500, slippageBpsLimit: 20, emergencySlippageBps: 200, maxP
 	// atEveryLimit is as risky as deskPolicy allows.
 	//nolint:lll // a raw string can't be wrapped
 	atEveryLimit = `{mode: Live, market: ETH/USD, venue: {kraken: {secretRef: {name: kraken-eth}}}, tick: {interval: 1h},
-  oracle: {exchanges: [Coinbase, Kraken], maxAge: 300s}, economics: {capital: "3000.0", tradeQuantity: "1", slippageBpsLimit: 20},
+  oracle: {exchanges: [Coinbase, Kraken], maxAge: 300s}, economics: {capital: "3000.0", tradeQuantity: "1",
+	slippageBpsLimit: 20},
   ledger: {archive: {secretRef: {name: archive}}},
   risk: {maxLossPerDay: "90", maxTotalLoss: "450", stopLossBps: 500, stopCheckInterval: 5m}}`
 )
@@ -43,7 +44,7 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 	for name, c := range map[string]struct {
 		edit     func(*agent)
 		ownSpecs bool
-		// want has each violation without " by RiskPolicy default".
+		// want has each violation without "the RiskPolicy ".
 		want []string
 	}{
 		"no edit": {edit: func(*agent) {}},
@@ -63,93 +64,95 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 		"wide trailing": {edit: func(a *agent) { a.Spec.Risk.TrailingStopBps = new(int32(900)) }},
 		"another name": {
 			edit: func(a *agent) { a.Name = "eth-2" },
-			want: []string{"metadata.name: expected a name with an allocation, found eth-2"},
+			want: []string{"metadata.name: requires a name with an allocation, but the agent has eth-2"},
 		},
 		"another market": {
 			edit: func(a *agent) { a.Spec.Market = "SOL/USD" },
-			want: []string{"spec.market: expected ETH/USD, found SOL/USD"},
+			want: []string{"spec.market: requires ETH/USD, but the agent has SOL/USD"},
 		},
 		"no market": {
 			edit: func(a *agent) { a.Spec.Market = "" },
-			want: []string{"spec.market: expected ETH/USD, found none"},
+			want: []string{"spec.market: requires ETH/USD, but the agent has none"},
 		},
 		"another key": {edit: func(a *agent) { a.Spec.Venue.Kraken.SecretRef.Name = "kraken-btc" },
-			want: []string{"spec.venue.kraken.secretRef.name: expected kraken-eth, found kraken-btc"}},
+			want: []string{"spec.venue.kraken.secretRef.name: requires kraken-eth, but the agent has kraken-btc"}},
 		"a wallet": {edit: func(a *agent) {
 			a.Spec.Venue = v1alpha1.VenueSpec{
 				UniswapV2: &v1alpha1.UniswapV2Venue{SecretRef: &v1alpha1.SecretReference{Name: "wallet"}},
 			}
-		}, want: []string{"spec.venue.uniswapV2.secretRef.name: expected kraken-eth, found wallet",
-			"spec.risk.exchangeStop: expected an exchange stop, found none"}},
+		}, want: []string{"spec.venue.uniswapV2.secretRef.name: requires kraken-eth, but the agent has wallet",
+			"spec.risk.exchangeStop: requires an exchange stop, but the agent has none"}},
 		"a proxy":              {edit: binance("Live", "https://proxy.test")},
 		"a testnet":            {edit: binance("Testnet", "")},
 		"a testnet by its URL": {edit: binance("Testnet", "https://testnet.binance.vision")},
 		"a proxy as a testnet": {edit: binance("Testnet", "https://proxy.test"),
-			want: []string{"spec.venue.binance.url: expected the testnet's own URL, found https://proxy.test"}},
+			want: []string{"spec.venue.binance.url: requires the testnet's own URL, but the agent has " +
+				"https://proxy.test"}},
 		"a proxy as a demo": {edit: binance("Demo", "https://proxy.test"),
-			want: []string{"spec.venue.binance.url: expected the demo's own URL, found https://proxy.test"}},
+			want: []string{"spec.venue.binance.url: requires the demo's own URL, but the agent has " +
+				"https://proxy.test"}},
 		"more capital": {edit: func(a *agent) { a.Spec.Economics.Capital = "3000.000000001" },
-			want: []string{"spec.economics.capital: expected at most 3000, found 3000.000000001"}},
+			want: []string{"spec.economics.capital: requires at most 3000, but the agent has 3000.000000001"}},
 		"a higher daily limit": {edit: func(a *agent) { a.Spec.Risk.MaxLossPerDay = "90.000000001" },
-			want: []string{"spec.risk.maxLossPerDay: expected at most 90, found 90.000000001"}},
+			want: []string{"spec.risk.maxLossPerDay: requires at most 90, but the agent has 90.000000001"}},
 		"a higher total limit": {edit: func(a *agent) { a.Spec.Risk.MaxTotalLoss = "450.000000001" },
-			want: []string{"spec.risk.maxTotalLoss: expected at most 450, found 450.000000001"}},
+			want: []string{"spec.risk.maxTotalLoss: requires at most 450, but the agent has 450.000000001"}},
 		"no daily limit": {edit: func(a *agent) { a.Spec.Risk.MaxLossPerDay = "" },
-			want: []string{"spec.risk.maxLossPerDay: expected at most 90, found none"}},
+			want: []string{"spec.risk.maxLossPerDay: requires at most 90, but the agent has none"}},
 		"no stop": {
 			edit: func(a *agent) { a.Spec.Risk.StopLossBps = nil },
-			want: []string{"spec.risk.stopLossBps: expected at most 500, found none"},
+			want: []string{"spec.risk.stopLossBps: requires at most 500, but the agent has none"},
 		},
 		"two wide stops": {edit: func(a *agent) {
 			a.Spec.Risk.StopLossBps = new(int32(900))
 			a.Spec.Risk.TrailingStopBps = new(int32(501))
 		},
-			want: []string{"spec.risk.trailingStopBps: expected at most 500, found 501"}},
+			want: []string{"spec.risk.trailingStopBps: requires at most 500, but the agent has 501"}},
 		"no archive": {edit: func(a *agent) { a.Spec.Ledger.Archive = v1alpha1.ArchiveSpec{} },
-			want: []string{"spec.ledger.archive: expected an archive, found none"}},
+			want: []string{"spec.ledger.archive: requires an archive, but the agent has none"}},
 		"no exchange stop": {edit: func(a *agent) { a.Spec.Risk.ExchangeStop = new(false) },
-			want: []string{"spec.risk.exchangeStop: expected an exchange stop, found none"}},
+			want: []string{"spec.risk.exchangeStop: requires an exchange stop, but the agent has none"}},
 		"a trailing stop that may never start": {edit: func(a *agent) {
 			a.Spec.Risk.StopLossBps = nil
 			a.Spec.Risk.TrailingStopBps = new(int32(100))
 			a.Spec.Risk.TrailingStartBps = new(int32(100_000))
-		}, want: []string{"spec.risk.stopLossBps: expected at most 500, found none"}},
+		}, want: []string{"spec.risk.stopLossBps: requires at most 500, but the agent has none"}},
 		"more slippage": {edit: func(a *agent) {
 			a.Spec.Economics.SlippageBpsLimit = new(int32(21))
 			a.Spec.Risk.EmergencySlippageBps = new(int32(201))
 		},
 			want: []string{
-				"spec.economics.slippageBpsLimit: expected at most 20, found 21",
-				"spec.risk.emergencySlippageBps: expected at most 200, found 201",
+				"spec.economics.slippageBpsLimit: requires at most 20, but the agent has 21",
+				"spec.risk.emergencySlippageBps: requires at most 200, but the agent has 201",
 			}},
 		"rare stop checks": {edit: func(a *agent) { a.Spec.Risk.StopCheckInterval = "301s" },
-			want: []string{"spec.risk.stopCheckInterval: expected at most 5m, found 5m1s"}},
+			want: []string{"spec.risk.stopCheckInterval: requires at most 5m, but the agent has 5m1s"}},
 		"stops only at rare ticks": {edit: func(a *agent) { a.Spec.Risk.StopCheckInterval = "0s" },
-			want: []string{"spec.tick.interval: expected at most 5m, found 1h"}},
+			want: []string{"spec.tick.interval: requires at most 5m, but the agent has 1h"}},
 		"old prices": {edit: func(a *agent) {
 			a.Spec.Oracle.MaxAge = "1h"
 			a.Spec.Oracle.MaxAgeHeld = "1s"
 		},
-			want: []string{"spec.oracle.maxAge: expected at most 5m, found 1h"}},
+			want: []string{"spec.oracle.maxAge: requires at most 5m, but the agent has 1h"}},
 		"old prices by a derived default": {
 			edit: func(a *agent) { a.Spec.Strategy = &v1alpha1.StrategySpec{Inbox: &v1alpha1.InboxStrategy{}} },
-			want: []string{"spec.oracle.maxAgeHeld: expected at most 5m, found 25m"},
+			want: []string{"spec.oracle.maxAgeHeld: requires at most 5m, but the agent has 25m"},
 		},
 		"the trader's feed under an exchange's name": {edit: func(a *agent) {
 			a.Spec.Oracle.Exchanges = []v1alpha1.Exchange{v1alpha1.ExchangeCoinbase}
 			a.Spec.Oracle.Sources = []v1alpha1.OracleSource{own}
 		}, want: []string{
-			"spec.oracle.exchanges: expected [Coinbase Kraken], found [Coinbase]",
-			"spec.oracle.sources: expected none, found kraken",
-			"spec.oracle.sources[0].maxAge: expected at most 5m, found 1h",
+			"spec.oracle.exchanges: requires [Coinbase Kraken], but the agent has [Coinbase]",
+			"spec.oracle.sources: requires none, but the agent has kraken",
+			"spec.oracle.sources[0].maxAge: requires at most 5m, but the agent has 1h",
 		}},
 		"own specs": {
 			edit:     func(*agent) {},
 			ownSpecs: true,
-			want:     []string{"spec.engine.specs: expected the bundled specs, found others"},
+			want:     []string{"spec.engine.specs: requires the bundled specs, but the agent has others"},
 		},
 		"own binary": {edit: func(a *agent) { a.Spec.Engine.Type = v1alpha1.EngineTau },
-			want: []string{"spec.engine.type: expected Embedded or Both, found Tau"}},
+			want: []string{"spec.engine.type: requires Embedded or Both, but the agent has Tau"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var policy v1alpha1.RiskPolicySpec
@@ -161,7 +164,7 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			for judge, seen := range map[string]*agent{"operator": td, "daemon": agentspec.ForDaemon(td)} {
 				var got []string
 				for _, v := range agentspec.Violations(seen, c.ownSpecs, &policy) {
-					got = append(got, strings.Replace(v.Error(), " by RiskPolicy default", "", 1))
+					got = append(got, strings.Replace(v.Error(), "the RiskPolicy ", "", 1))
 				}
 				if !slices.Equal(got, c.want) {
 					t.Errorf("the %s: expected %q, found %q", judge, c.want, got)

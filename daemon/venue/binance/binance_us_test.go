@@ -38,7 +38,7 @@ func TestUSInterruptionsLong(t *testing.T) {
 
 func TestUSPreflightTakesTheFeeFromTheAccount(t *testing.T) {
 	m := newUSMarket(t)
-	if got := m.preflight("0.1").Summary(); got != "unknown: permissions, withdrawals" {
+	if got := m.preflight("0.1").Summary(); got != "could not check permissions, withdrawals" {
 		t.Errorf("want only the key's rights unknown, got %q", got)
 	}
 	if n := m.requests("GET /api/v3/referencePrice"); n > 0 {

@@ -90,7 +90,7 @@ func TestPreflightPassesWithoutTheKeysDescription(t *testing.T) {
 	for _, status := range []int{403, 404} {
 		m := newMarket(t)
 		m.fail(fault{Request: "GET /sapi/v1/account/apiRestrictions", Status: status, Lasting: true})
-		if r := m.preflight("0.1"); !r.Passed() || r.Summary() != "unknown: permissions, withdrawals" {
+		if r := m.preflight("0.1"); !r.Passed() || r.Summary() != "could not check permissions, withdrawals" {
 			t.Errorf("status %d: want a pass with unknown permissions, got %s", status, r.Summary())
 		}
 		m.With(func(s *state) { s.MayTrade = false })

@@ -97,7 +97,7 @@ func TestPreflightWaitsForTheExit(t *testing.T) {
 	d.Tick(10)
 	d.expectPreflight(v1alpha1.PreflightFailed, "Cancel/Close Orders")
 	r := d.Report(v1alpha1.PhaseRunning)
-	if !d.Flat() || !strings.Contains(r.Decision, "the preflight has not passed") {
+	if !d.Flat() || !strings.Contains(r.Decision, "the account checks have not passed yet") {
 		t.Errorf("expected no position, and a decision with the reason, found %+v", r)
 	}
 }
@@ -121,5 +121,5 @@ func TestRefusedMethodIsUnknownAndBlocksNothing(t *testing.T) {
 	d := startTrader(t)
 	d.server.Fail(krakentest.Fault{Method: "GetApiKeyInfo", Errors: []string{"EGeneral:Unknown method"}})
 	d.Until("a buy", 10, d.Holding)
-	d.expectPreflight(v1alpha1.PreflightPassed, "unknown: permissions, withdrawals")
+	d.expectPreflight(v1alpha1.PreflightPassed, "could not check permissions, withdrawals")
 }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"sync"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // This file holds the rule that keeps the key within the lowest tier's rate limit. The client models
@@ -49,7 +51,7 @@ const (
 	beforePreflight = whileFlat + 6
 )
 
-var errNoRoom = errors.New("waiting, to stay within the exchange's rate limit")
+var errNoRoom = errors.New(venue.HeldForRateLimit)
 
 // costOf returns what a private method adds to the counter. Orders and cancels have a limit of their
 // own, so they never wait.

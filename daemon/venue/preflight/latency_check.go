@@ -3,6 +3,7 @@ package preflight
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -60,8 +61,17 @@ func (r *run) noAccount(v venue.Venue, why string) {
 	case access.Restricted: // The error has the next step, and trying again does not help.
 		r.add("account", Fail, "%s", why)
 	default:
-		r.add("account", Fail, "%s; %s", why, r.advice())
+		r.requestFailed("account", why, r.advice())
 	}
+}
+
+// requestFailed fails a check whose request ended with the error text why.
+func (r *run) requestFailed(name, why, advice string) {
+	if strings.HasSuffix(why, venue.HeldForRateLimit) {
+		r.add(name, Fail, postponed)
+		return
+	}
+	r.add(name, Fail, "%s; %s", why, advice)
 }
 
 // advice returns what to do about a call that has just failed. It guesses no cause: the venue's
@@ -70,7 +80,7 @@ func (r *run) advice() string {
 	if r.requests.lastLost {
 		return "check the network and any proxy, or raise spec.tick.deadline if they are slow"
 	}
-	return "try again in a minute, and correct that cause if it lasts"
+	return "try again in a minute, and fix this error if it stays"
 }
 
 // latency reports the median round trip, which leaves out the handshake of the first request.

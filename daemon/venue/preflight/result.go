@@ -18,6 +18,9 @@ const (
 	Fail    Verdict = "failed"
 )
 
+// postponed is the text of a check that failed only because its request was held back.
+const postponed = "postponed to stay within the exchange's rate limit; try again in a minute"
+
 // Check is one line of a preflight.
 type Check struct {
 	Name    string  `json:"name"`
@@ -53,10 +56,13 @@ func (r Result) Passed() bool { return len(r) > 0 && !r.Has(Fail) }
 // line.
 func (r Result) Summary() string {
 	var parts, unknown []string
+	waits := false
 	for _, v := range []Verdict{Fail, Warn, Unknown} {
 		for _, c := range r {
 			switch {
 			case c.Verdict != v:
+			case c.Text == postponed:
+				waits = true
 			case v == Unknown:
 				unknown = append(unknown, c.Name)
 			default:
@@ -66,9 +72,11 @@ func (r Result) Summary() string {
 	}
 	switch {
 	case len(r) == 0:
-		return "it runs once no position is held and no order is open"
+		return "the checks run once no position is held and no order is open"
+	case waits: // The unknown checks may only be waiting too.
+		parts = append(parts, "some checks are postponed to stay within the exchange's rate limit")
 	case len(unknown) > 0:
-		parts = append(parts, "unknown: "+strings.Join(unknown, ", "))
+		parts = append(parts, "could not check "+strings.Join(unknown, ", "))
 	case len(parts) == 0:
 		return "every check passed"
 	}

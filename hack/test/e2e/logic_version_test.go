@@ -86,7 +86,7 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 			t.Fatalf("%s: expected the books %+v, found %+v", image, want.Accounts, got.Accounts)
 		}
 		if *now.Status.ExchangeStop != *before.Status.ExchangeStop {
-			t.Fatalf("%s: expected %s, found %s", image, before.Status.ExchangeStop, now.Status.ExchangeStop)
+			t.Fatalf("%s: expected %+v, found %+v", image, before.Status.ExchangeStop, now.Status.ExchangeStop)
 		}
 		sameDay := time.Now().UTC().Day() == before.CreationTimestamp.UTC().Day()
 		if today := lastReport(t, now).Position.PnLToday; sameDay && today != figures.PnLToday {

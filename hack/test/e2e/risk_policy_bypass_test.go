@@ -98,9 +98,9 @@ func TestTraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 	}
 
 	edit(`{"risk":{"maxLossPerDay":"60"}}`)
-	stalls("eth", "maxLossPerDay: expected at most 15")
+	stalls("eth", "maxLossPerDay: the RiskPolicy requires at most 15")
 	edit(`{"risk":{"maxLossPerDay":"15"},"economics":{"capital":"3000"}}`)
-	stalls("eth", "capital: expected at most 300")
+	stalls("eth", "capital: the RiskPolicy requires at most 300")
 	d.await("eth", "reduce-only", func(td v1alpha1.TauDaemon) bool { return lastReport(t, td).ReduceOnly })
 	edit(`{"economics":{"capital":"300"}}`)
 	blocked("after a higher limit and more capital")
@@ -116,7 +116,7 @@ func TestTraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 	stalls("eth-2", "a name with an allocation")
 	trader("", "delete taudaemon eth-2 --timeout=60s")
 	trader(d.manifest("eth", "ETH/USD", "SOL/USD"), "create -f -")
-	stalls("eth", "market: expected ETH/USD")
+	stalls("eth", "market: the RiskPolicy requires ETH/USD")
 	remove()
 
 	trader(d.manifest("eth"), "create -f -")

@@ -153,9 +153,9 @@ func TestRoutineEventsSendNoOrder(t *testing.T) {
 		append(deleted[0].edits(), "{name: gone-stop, namespace", "{name: renamed, namespace")...))
 
 	for _, h := range deleted {
-		want := "position was 2, and no exchange stop"
+		want := "unsold. No stop-loss order protects them"
 		if !h.sole() {
-			want = "position was 2, and " + h.before.Status.ExchangeStop.String()
+			want = "Its client order ID is " + h.before.Status.ExchangeStop.OrderID
 		}
 		until(t, time.Minute, fmt.Sprintf("a Warning Event about %s with %q", h.name, want), func() bool {
 			for _, e := range list[corev1.Event](t, d.namespace, &corev1.EventList{}) {

@@ -25,13 +25,14 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: running as specified
+    message: the agent is running as its manifest specifies
     observedGeneration: 3
     reason: Ready
     status: "True"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the API server did not answer
+    message: the operator could not update the agent's Kubernetes objects, and will
+      try again (the API server did not answer)
     observedGeneration: 3
     reason: ApplyFailed
     status: "True"

@@ -25,22 +25,25 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'buys are blocked, and mode Paper begins once the live position is sold:
-      the agent holds 1 of the traded coin. Other edits wait too'
+    message: the agent has stopped buying, and switches to mode Paper once the live
+      position is sold. For now, the agent holds 1 ETH. Other edits of the manifest
+      wait too
     observedGeneration: 3
     reason: ChangingMode
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'buys are blocked, and mode Paper begins once the live position is sold:
-      the agent holds 1 of the traded coin. Other edits wait too'
+    message: the agent has stopped buying, and switches to mode Paper once the live
+      position is sold. For now, the agent holds 1 ETH. Other edits of the manifest
+      wait too
     observedGeneration: 3
     reason: ChangingMode
     status: "True"
     type: Reconciling
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'buys are blocked, and mode Paper begins once the live position is sold:
-      the agent holds 1 of the traded coin. Other edits wait too'
+    message: the agent has stopped buying, and switches to mode Paper once the live
+      position is sold. For now, the agent holds 1 ETH. Other edits of the manifest
+      wait too
     observedGeneration: 3
     reason: ChangingMode
     status: "False"

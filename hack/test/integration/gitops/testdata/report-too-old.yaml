@@ -6,29 +6,29 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: the daemon has not reported for at least 35s, although it should every
-      10s
+    message: the daemon has not reported to the operator for at least 35s, so the
+      agent's state is unknown. It normally reports every 10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
     type: CanBuy
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: the daemon has not reported for at least 35s, although it should every
-      10s
+    message: the daemon has not reported to the operator for at least 35s, so the
+      agent's state is unknown. It normally reports every 10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: the daemon has not reported for at least 35s, although it should every
-      10s
+    message: the daemon has not reported to the operator for at least 35s, so the
+      agent's state is unknown. It normally reports every 10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: the daemon has not reported for at least 35s, although it should every
-      10s
+    message: the daemon has not reported to the operator for at least 35s, so the
+      agent's state is unknown. It normally reports every 10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown

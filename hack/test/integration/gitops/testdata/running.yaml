@@ -25,7 +25,7 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: running as specified
+    message: the agent is running as its manifest specifies
     observedGeneration: 3
     reason: Ready
     status: "True"

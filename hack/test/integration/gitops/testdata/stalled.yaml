@@ -25,15 +25,15 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'Service x already exists and is not owned by this resource: delete or
-      rename it'
+    message: the operator can't create Service x, because an object of that name already
+      exists and does not belong to this agent. Delete or rename that object
     observedGeneration: 3
     reason: NameTaken
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'Service x already exists and is not owned by this resource: delete or
-      rename it'
+    message: the operator can't create Service x, because an object of that name already
+      exists and does not belong to this agent. Delete or rename that object
     observedGeneration: 3
     reason: NameTaken
     status: "True"

@@ -6,25 +6,29 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the agent is stopped while spec.suspend is true. Its volume is kept
+    message: the agent is stopped while spec.suspend is true. The volume with its
+      ledger is kept
     observedGeneration: 3
     reason: Suspended
     status: Unknown
     type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the agent is stopped while spec.suspend is true. Its volume is kept
+    message: the agent is stopped while spec.suspend is true. The volume with its
+      ledger is kept
     observedGeneration: 3
     reason: Suspended
     status: Unknown
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the agent is stopped while spec.suspend is true. Its volume is kept
+    message: the agent is stopped while spec.suspend is true. The volume with its
+      ledger is kept
     observedGeneration: 3
     reason: Suspended
     status: Unknown
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the agent is stopped while spec.suspend is true. Its volume is kept
+    message: the agent is stopped while spec.suspend is true. The volume with its
+      ledger is kept
     observedGeneration: 3
     reason: Suspended
     status: "True"

@@ -25,15 +25,15 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: running as specified
+    message: the agent is running as its manifest specifies
     observedGeneration: 3
     reason: Ready
     status: "True"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the update to a new version of the daemon waits until the position is
-      sold, because no stop order at the exchange would protect it during the restart
-      (the agent holds 1 of the traded coin); at 2026-01-03T03:04:05Z the update proceeds
+      sold, because no stop order at the exchange would protect it during the restart.
+      For now, the agent holds 1 ETH. At 2026-01-03T03:04:05Z the update proceeds
       anyway, and the position is kept
     observedGeneration: 3
     reason: HoldsPosition
