@@ -17,7 +17,7 @@ import (
 //
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch;delete
 
-// applyPDB creates or deletes the PodDisruptionBudget.
+// applyPDB creates, updates or deletes the PodDisruptionBudget.
 func (a *applier) applyPDB(ctx context.Context) status.Result {
 	td := a.observed.TauDaemon
 	wanted := a.plan.DisruptionBudget
@@ -26,7 +26,7 @@ func (a *applier) applyPDB(ctx context.Context) status.Result {
 	// Check the cache first. If no PodDisruptionBudget exists, find would query the API server at
 	// every reconcile.
 	err := a.Client.Get(ctx, client.ObjectKey{Namespace: td.Namespace, Name: name}, live)
-	if !wanted && apierrors.IsNotFound(err) || wanted && err == nil && ownership(td, live) == ours {
+	if !wanted && apierrors.IsNotFound(err) {
 		return status.Result{}
 	}
 	seen := &plan.Observed{TauDaemon: td} // a foreign budget must not stall the agent, as other names do
@@ -37,7 +37,7 @@ func (a *applier) applyPDB(ctx context.Context) status.Result {
 		return failed(fmt.Errorf("PodDisruptionBudget %s already exists and is not owned by this resource: delete it",
 			name))
 	case wanted:
-		return applyChild(ctx, a, live, desired.BuildDisruptionBudget(td))
+		return applyChild(ctx, a, live, desired.BuildDisruptionBudget(td, a.observed.DaemonReady()))
 	}
 	return a.remove(ctx, live)
 }

@@ -56,12 +56,18 @@ func (w *world) expectEvictable(when string, want bool) {
 	if err := w.c.Get(w.ctx, w.key(desired.ChildName(agentName)), budget); !apierrors.IsNotFound(err) {
 		w.must(err)
 		least := budget.Spec.MinAvailable.IntVal
+		var healthy int32
+		for _, c := range w.pod().Status.Conditions {
+			if c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue {
+				healthy = 1
+			}
+		}
 		budget.Status = policyv1.PodDisruptionBudgetStatus{
 			ObservedGeneration: budget.Generation,
 			ExpectedPods:       1,
-			CurrentHealthy:     1,
+			CurrentHealthy:     healthy,
 			DesiredHealthy:     least,
-			DisruptionsAllowed: 1 - least,
+			DisruptionsAllowed: max(healthy-least, 0),
 		}
 		w.must(w.c.Status().Update(w.ctx, budget))
 	}
@@ -96,4 +102,28 @@ func TestDrainSellsNothing(t *testing.T) {
 	w.report(r)
 	w.settle()
 	w.expectEvictable("flat", true)
+}
+
+func TestDrainWaitsForAReadyDaemonInAnUnreadyPod(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.holdingOnANode(plantest.OnKraken("kraken"))
+	for _, step := range []struct {
+		name, reason           string
+		daemonReady, evictable bool
+	}{
+		{"only a sidecar is not ready", "ContainersNotReady", true, false},
+		{"the daemon is not ready", "ContainersNotReady", false, true},
+		{"the daemon has recovered", "ContainersNotReady", true, false},
+		{"the node is dead", "NodeNotReady", true, true},
+	} {
+		pod := w.pod()
+		pod.Status.Conditions = []corev1.PodCondition{
+			{Type: corev1.PodReady, Status: corev1.ConditionFalse, Reason: step.reason},
+		}
+		pod.Status.ContainerStatuses[0].Ready = step.daemonReady
+		w.must(w.c.Status().Update(w.ctx, pod))
+		w.settle()
+		w.expectEvictable(step.name, step.evictable)
+	}
 }

@@ -12,9 +12,17 @@ import (
 )
 
 // BuildDisruptionBudget returns the PodDisruptionBudget that blocks the eviction of the daemon's
-// pod. A pod that is not ready may still be evicted, which needs no operator.
-// plan/drain_protection.go decides when it exists.
-func BuildDisruptionBudget(td *v1alpha1.TauDaemon) *applypolicy.PodDisruptionBudgetApplyConfiguration {
+// pod. plan/drain_protection.go decides when it exists.
+//
+// Kubernetes counts a pod as unhealthy if any container is not ready, even an injected sidecar. So an
+// unhealthy pod may be evicted only if daemonReady is false.
+func BuildDisruptionBudget(
+	td *v1alpha1.TauDaemon, daemonReady bool,
+) *applypolicy.PodDisruptionBudgetApplyConfiguration {
+	whenUnhealthy := policyv1.AlwaysAllow
+	if daemonReady {
+		whenUnhealthy = policyv1.IfHealthyBudget // A budget whose only pod is unhealthy allows no eviction.
+	}
 	return applypolicy.PodDisruptionBudget(ChildName(td.Name), td.Namespace).
 		WithLabels(Labels(td.Name)).
 		WithAnnotations(map[string]string{
@@ -25,6 +33,6 @@ func BuildDisruptionBudget(td *v1alpha1.TauDaemon) *applypolicy.PodDisruptionBud
 		WithOwnerReferences(owner(td)).
 		WithSpec(applypolicy.PodDisruptionBudgetSpec().
 			WithMinAvailable(intstr.FromInt32(1)).
-			WithUnhealthyPodEvictionPolicy(policyv1.AlwaysAllow).
+			WithUnhealthyPodEvictionPolicy(whenUnhealthy).
 			WithSelector(applymeta.LabelSelector().WithMatchLabels(map[string]string{LabelName: td.Name})))
 }

@@ -23,3 +23,7 @@ func (o *Observed) SoleGuard() string {
 	}
 	return o.MayHold()
 }
+
+// DaemonReady reports whether the daemon's own container is ready. Its pod may still not be, because
+// of an injected sidecar. On a dead node, the container's status is out of date.
+func (o *Observed) DaemonReady() bool { return Container(o.Pod).Ready && !o.Stranded(o.Pod) }
