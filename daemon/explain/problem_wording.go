@@ -29,7 +29,7 @@ var problems = map[string]ProblemWording{
 	},
 	"MarketDelisted": {
 		"the exchange no longer lists the market, so the agent can't sell",
-		"read the exchange's announcements, and sell or withdraw the coins manually if the market is gone for good",
+		"if the exchange has removed the market for good, use flatten --keep-coins, then sell or withdraw the coins",
 	},
 	"VenueUnavailable": {
 		"the exchange is unavailable",

@@ -47,6 +47,18 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 			v1alpha1.Report{Problems: problems{{Code: "MarketNotListed", Detail: "Binance.US lacks it. Set this."}}},
 			[]string{"Binance.US lacks it. Set this.", "Change the price sources or the market in the manifest"},
 		},
+		"a delisting comes before the write-off at zero": {
+			v1alpha1.Report{
+				Problems:   problems{{Code: "MarketDelisted", Endangers: true}},
+				Position:   selling,
+				Quarantine: v1alpha1.QuarantineReport{Active: true, Reason: "PositionGone", Incident: "q7"},
+			},
+			[]string{
+				"The exchange no longer lists the market, so the agent can't sell.",
+				"If the exchange has removed the market for good, use flatten --keep-coins, " +
+					"then sell or withdraw the coins",
+			},
+		},
 		"an outage explains a pending exit": {
 			v1alpha1.Report{Problems: problems{outage}, Position: selling},
 			[]string{"No exchange.", "See the daemon's log"},
