@@ -363,6 +363,8 @@ const (
 	ExchangeStopPendingNew ExchangeStopState = "PendingNew"
 	// ExchangeStopWorking means that the order rests at the exchange.
 	ExchangeStopWorking ExchangeStopState = "Working"
+	// ExchangeStopUnconfirmed means that the order was working, and the latest query of it failed.
+	ExchangeStopUnconfirmed ExchangeStopState = "Unconfirmed"
 	// ExchangeStopPendingCancel means that a cancel is recorded, and the final status is not known.
 	ExchangeStopPendingCancel ExchangeStopState = "PendingCancel"
 )
@@ -371,7 +373,8 @@ const (
 type ExchangeStopReport struct {
 	// state is Working while the stop order is open at the exchange, and None if there is no such
 	// order. PendingNew and PendingCancel mean that the exchange has yet to confirm the order or
-	// its cancellation.
+	// its cancellation. Unconfirmed means that the order was working, but the daemon can't read its
+	// status now.
 	State ExchangeStopState `json:"state"`
 	// trigger is the price at which the stop order begins to sell. The exchange may have rounded it
 	// down to a price that it accepts.
@@ -390,9 +393,13 @@ type ExchangeStopReport struct {
 	Skipped bool `json:"skipped,omitempty"`
 }
 
-// Due reports whether a position should have a working stop order, and has none. It is false for
-// nil.
-func (s *ExchangeStopReport) Due() bool { return s != nil && !s.Working() && !s.Skipped }
+// Due reports whether a position should have a stop order, and none is placed. It is false for nil.
+func (s *ExchangeStopReport) Due() bool { return s != nil && !s.Placed() && !s.Skipped }
+
+// Placed reports whether the order was working when its status was last known. It is false for nil.
+func (s *ExchangeStopReport) Placed() bool {
+	return s.Working() || s != nil && s.State == ExchangeStopUnconfirmed
+}
 
 // Open reports whether an order may rest at the exchange. It is false for nil.
 func (s *ExchangeStopReport) Open() bool { return s != nil && s.State != ExchangeStopNone }

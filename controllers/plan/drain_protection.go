@@ -7,7 +7,8 @@ import "github.com/taudaemon/taudaemon/api/v1alpha1"
 // operator need not detect drains.
 
 // SoleGuard returns why the daemon may be all that guards a Live position, or "". A position that is
-// unknown counts as held, and an exchange stop counts only while a current report shows it working.
+// unknown counts as held, and an exchange stop counts only while a current report shows it placed.
+// An unconfirmed stop counts, because a drain may be the cure for a node that can't reach the exchange.
 // A daemon that is known not to tick guards nothing.
 func (o *Observed) SoleGuard() string {
 	r := o.ReportState.Current()
@@ -16,7 +17,7 @@ func (o *Observed) SoleGuard() string {
 	switch {
 	case o.mode() != v1alpha1.ModeLive || down:
 		return ""
-	case r != nil && (holdsNothing(r) || r.ExchangeStop.Working() && !r.OpenIntent):
+	case r != nil && (holdsNothing(r) || r.ExchangeStop.Placed() && !r.OpenIntent):
 		return ""
 	case o.ReportState.Verdict == ReportOldPod && o.provesFlat(o.ReportState.Last):
 		return ""

@@ -15,8 +15,8 @@ import (
 const reasonStopLeft = "ExchangeStopLeft"
 
 // protected returns the condition about the exchange stop that was last reported, which is not nil.
-// Without a running daemon it is Unknown, because the order may have been filled or cancelled
-// since.
+// It is Unknown without a running daemon, and while the daemon can't read the order's status, because
+// the order may have been filled or cancelled since.
 func protected(v view, stop *v1alpha1.ExchangeStopReport) metav1.Condition {
 	td := v.o.TauDaemon
 	c := reported(v, v1alpha1.ConditionProtected, func(r *v1alpha1.Report) (bool, string, string) {
@@ -38,6 +38,9 @@ func protected(v view, stop *v1alpha1.ExchangeStopReport) metav1.Condition {
 	})
 	if c.Status == metav1.ConditionUnknown && stop.Open() {
 		c.Message += ". According to the last report, " + plan.DescribeStop(td, stop)
+	}
+	if stop.State == v1alpha1.ExchangeStopUnconfirmed {
+		c.Status = metav1.ConditionUnknown
 	}
 	return c
 }

@@ -49,6 +49,7 @@ func TestProtectedIsTrueOnlyForAWorkingStopInACurrentReport(t *testing.T) {
 		"working":        {func(*scene) {}, "True Working", false},
 		"being placed":   {state(v1alpha1.ExchangeStopPendingNew), "False PendingNew", false},
 		"being replaced": {state(v1alpha1.ExchangeStopPendingCancel), "False PendingCancel", false},
+		"unconfirmed":    {state(v1alpha1.ExchangeStopUnconfirmed), "Unknown Unconfirmed", false},
 		"missing":        {state(v1alpha1.ExchangeStopNone), "False NoExchangeStop", false},
 		"flat": {func(s *scene) { state(v1alpha1.ExchangeStopNone)(s); s.Report.Position.Quantity = "0" },
 			"False Flat", false},

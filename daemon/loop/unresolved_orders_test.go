@@ -274,6 +274,9 @@ func TestUserResolvesAStopWhoseStatusCannotBeRead(t *testing.T) {
 		if r.UnresolvedOrder == nil || r.UnresolvedOrder.ID != id || r.Quarantine.Active {
 			t.Fatalf("want the stop unresolved, without a quarantine, got %+v", r)
 		}
+		if stop := r.ExchangeStop; stop.State != "Unconfirmed" || stop.Due() {
+			t.Errorf("want a stop that is Unconfirmed, and does not count as missing, got %+v", stop)
+		}
 		a.request(command.Request{Control: controlcmd.Flatten}, false, "the position is unknown")
 		return a, id
 	}

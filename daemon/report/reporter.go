@@ -343,6 +343,9 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 			Since:     metav1.NewTime(time.UnixMilli(u.Since)),
 			LastError: u.Err,
 		}
+		if stop := out.ExchangeStop; stop.Working() && stop.OrderID == u.ID {
+			stop.State = v1alpha1.ExchangeStopUnconfirmed
+		}
 	}
 	out.Preflight, out.PreflightFindings = preflightReport(r.Preflight())
 	r.noteBooks(status, out.UnixMilli)

@@ -361,6 +361,9 @@ func TestProblems(t *testing.T) {
 			ExchangeStop: &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking},
 		}
 		r.Position.StopConfirmTime.Time = time.Unix(0, 0).Add(time.Hour - ago)
+		if ago > 30*s {
+			r.ExchangeStop.State = v1alpha1.ExchangeStopUnconfirmed
+		}
 		return r
 	}
 	lowBid := unsold
@@ -411,7 +414,7 @@ func TestProblems(t *testing.T) {
 		"a drawdown": {{0, drawdown, begins}, {m, drawdown, nil}, {2 * m, well, []string{"The quarantine has ended."}}},
 		"a wrong key after an unconfirmed stop": {
 			{0, confirmed(m, live), nil}, {m, confirmed(m, live),
-				[]string{unconfirmed + " Check the network and the API key, and look the order up at the exchange."}},
+				[]string{unconfirmed + " See the status for the cause, and look the order up at the exchange."}},
 			{2 * m, v1alpha1.Report{Problems: []v1alpha1.Problem{{Code: "AnotherAccount"}}}, nil},
 		},
 		"a confirmed stop": {{0, confirmed(15*s, live), nil}, {m, confirmed(15*s, live), nil}},
@@ -419,7 +422,7 @@ func TestProblems(t *testing.T) {
 		"an unconfirmed stop": {
 			{16 * s, confirmed(16*s, live), nil}, {35 * s, confirmed(35*s, live), nil},
 			{36 * s, confirmed(36*s, live),
-				[]string{unconfirmed + " Check the network and the API key, and look the order up at the exchange."}},
+				[]string{unconfirmed + " See the status for the cause, and look the order up at the exchange."}},
 			{40 * s, confirmed(0, live), []string{"An earlier problem is over. It was “" + unconfirmed + "”"}},
 		},
 		"no exchange stop": {{0, flat, nil}, {m, flat, nil}, {2 * m, unprotected, nil},

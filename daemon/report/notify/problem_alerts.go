@@ -152,11 +152,11 @@ func (n *Notifier) problemsOf(r *v1alpha1.Report) (all []finding) {
 			text:  "The position has no working stop order at the exchange.",
 			grace: usualGrace,
 		})
-	case live && r.ExchangeStop.Working() && overdue:
+	case live && r.ExchangeStop.Placed() && overdue:
 		all = append(all, finding{
 			code:   stopUnconfirmed,
 			text:   "The exchange does not confirm that the stop order is still in place.",
-			remedy: "check the network and the API key, and look the order up at the exchange",
+			remedy: "see the status for the cause, and look the order up at the exchange",
 			grace:  stopGrace,
 			role:   symptom,
 		})
