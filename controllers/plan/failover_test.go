@@ -145,6 +145,9 @@ func TestLeaseDecidesAboutAStandby(t *testing.T) {
 	ordered := func(o *plan.Observed, _ *plan.Instance) { o.ReportState.Last.Reason = string(loop.HaltOrdered) }
 	moved := func(o *plan.Observed, _ *plan.Instance) { o.ReportState.Report.Reason = string(loop.HaltSuperseded) }
 	keyInUse := func(o *plan.Observed, _ *plan.Instance) { o.APIKey.User = "another" }
+	noPod := func(_ *plan.Observed, i *plan.Instance) { i.Pod = nil }
+	noClaim := func(_ *plan.Observed, i *plan.Instance) { i.Claim = nil }
+	deleted := func(o *plan.Observed, i *plan.Instance) { i.Claim.DeletionTimestamp = new(metav1.NewTime(o.Now)) }
 	one := []int{1}
 	for name, c := range map[string]struct {
 		changes []change
@@ -169,6 +172,9 @@ func TestLeaseDecidesAboutAStandby(t *testing.T) {
 		"it led":                 {[]change{halts, gone, epoch(1)}, plan.Failover{Standby: 2, Kept: one}},
 		"it may have led":        {[]change{back, gone, epoch(2)}, plan.Failover{Kept: one}},
 		"the Lease is new":       {[]change{back, gone, newLease}, plan.Failover{Kept: one}},
+		"it has no pod yet":      {[]change{noPod}, plan.Failover{Standby: 1}},
+		"it has no claim":        {[]change{back, noClaim}, plan.Failover{Stop: one}},
+		"its claim is deleted":   {[]change{back, gone, epoch(2), deleted}, plan.Failover{}},
 		"it has no volume":       {[]change{back, gone, epoch(2), unbound}, plan.Failover{Unused: one}},
 	} {
 		o := plantest.Silent(t).Observed()

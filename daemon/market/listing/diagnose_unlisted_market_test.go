@@ -73,6 +73,10 @@ func TestDiagnose(t *testing.T) {
 		"a new listing elsewhere": {"", exchanges{"Binance": "new"}, true,
 			"Coinbase, Kraken and Bitstamp do not list KAS/EUR. Set `exchanges: [Binance]` in spec.oracle." + one +
 				" Binance serves only 50 candles of 1h, too few for a backtest."},
+		"a Live market that the venue lacks": {
+			configtest.Live + "venue: {kraken: {secretRef: {name: kraken}}}",
+			exchanges{"Coinbase": "lists", "Bitstamp": "lists"}, true,
+			"Kraken does not list KAS/EUR. Orders go to Kraken, so set spec.market to a market that it lists."},
 		"a typo": {"", exchanges{}, true,
 			"Coinbase, Kraken, Bitstamp and Binance do not list KAS/EUR. Check the spelling of spec.market."},
 		"a quorum and candles in the manifest": {
