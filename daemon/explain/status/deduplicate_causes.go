@@ -49,7 +49,7 @@ func (t Told) Has(code reason.Code) bool {
 // explains reports whether a block has been told, or follows from something that has.
 func (t Told) explains(code reason.Code) bool {
 	isCause := func(told string) bool {
-		return slices.Contains(consequences[reason.Code(told)], code) ||
+		return slices.Contains(consequences[reason.Code(told)], reason.Code(subjectOf(string(code)))) ||
 			slices.Contains(explain.BlocksExplainedBy(told), code)
 	}
 	return t.Has(code) || slices.ContainsFunc(t, isCause)
