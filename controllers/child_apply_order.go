@@ -170,7 +170,7 @@ func (a *applier) roll(ctx context.Context) status.Result {
 	}
 	why := "to apply a change of its configuration"
 	if a.observed.NewVersion() {
-		why = "to run another version of the daemon"
+		why = "because the operator was upgraded or reconfigured"
 	}
 	if a.observed.LostToken() {
 		why = "because its ServiceAccount was recreated, so the pod has lost access to the Kubernetes API"

@@ -37,6 +37,8 @@ func DescribeStop(td *v1alpha1.TauDaemon, stop *v1alpha1.ExchangeStopReport) str
 		state = "has yet to confirm"
 	case v1alpha1.ExchangeStopPendingCancel:
 		state = "has yet to confirm that it has cancelled"
+	case v1alpha1.ExchangeStopUnconfirmed:
+		state = "does not confirm that it still has"
 	}
 	return fmt.Sprintf("the exchange %s a stop-loss order to sell %s if the price falls to %s",
 		state, Coins(td, stop.Quantity), Price(td, stop.Trigger))

@@ -89,9 +89,12 @@ func halted(v view) (string, string, bool) {
 	// The daemon does not know the kubectl command, which can't end a halt that the operator orders.
 	why, manual := strings.CutSuffix(r.Message, "; the command resume ends this manual halt")
 	if manual && v.o.HeadState.Rejected == nil {
+		by := "A user halted it"
+		if why != "ordered by the user" { // the note of a halt without --reason
+			by += ` with the note "` + why + `"`
+		}
 		return v1alpha1.ReasonHalted,
-			fmt.Sprintf("%s. A user halted it with the note \"%s\". To end the halt, run kubectl tau resume %s",
-				halt, why, v.o.TauDaemon.Name), true
+			fmt.Sprintf("%s. %s. To end the halt, run kubectl tau resume %s", halt, by, v.o.TauDaemon.Name), true
 	}
 	return v1alpha1.ReasonHalted, halt + explainHalt(r, v.o.TauDaemon.Name), true
 }

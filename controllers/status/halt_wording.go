@@ -47,7 +47,7 @@ func ledgerRemedy(reason, agent string) string {
 // haltCauses has a sentence for each halt whose message from the daemon needs an introduction.
 var haltCauses = map[string]string{
 	"AnotherAccount":   "Its ledger seems to belong to another exchange account",
-	"ArchiveUnusable":  "It can't restore its ledger from the archive",
+	"ArchiveUnusable":  "It can't restore its ledger, so check the archive and its Secret",
 	"CommitFailed":     "It can't write its ledger, so check the volume",
 	"InvalidConfig":    "A setting or a Secret is wrong",
 	"LedgerLocked":     "Another daemon is using its ledger",

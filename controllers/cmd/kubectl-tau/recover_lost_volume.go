@@ -47,6 +47,9 @@ func recoverCommand(p *plugin) *cobra.Command {
 				return fmt.Errorf("%s: %w", name, err)
 			}
 			td = p.awaitOrder(c.Context(), td, min(time.Until(deadline), orderPatience), say)
+			if td.Status.Mode == v1alpha1.ModeLive && td.Status.State == v1alpha1.StatePaused {
+				say("before you resume the agent, compare its position with your account at the exchange")
+			}
 			if err := describe(c.OutOrStdout(), p.view(c.Context(), td), time.Now()); err != nil || ticking(td) {
 				return err
 			}

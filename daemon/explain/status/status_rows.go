@@ -184,7 +184,7 @@ func (a *Agent) addDecision(t *table, now time.Time) {
 		u := explain.UnitsOf(a.Market)
 		t.add("request", Request(u, r), Terms(u, r))
 		if !r.Approved {
-			t.add("", "Run "+a.Command("approve", r.ID))
+			t.add("", "Run "+a.Command("approve", r.ID)+", or refuse the buy with "+a.Command("deny", r.ID))
 		}
 		t.add("", explain.Quotation(r.Reason))
 	}
