@@ -97,7 +97,7 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 		return
 	}
 	b.ticks++
-	b.missed.tick(o, d)
+	b.missed.tick(o, d, s)
 	b.budget.tick(d)
 	if d.Facts.Fresh.OK {
 		b.fresh++

@@ -82,10 +82,13 @@ func newPeriod(c *config.Config, o *Options, clock loop.Clock) *period {
 // inLeadIn reports whether the first row after the lead-in is still unknown at ms.
 func (p *period) inLeadIn(ms int64) bool { return ms < p.data.Rows[p.data.LeadIn].MS }
 
+// leadInBlock prevents buys in the lead-in. In a ledger, it marks the ticks that are not measured.
+var leadInBlock = core.Block{Code: reason.ReduceOnly, Detail: "the backtest's period has not begun"}
+
 // Block implements loop.Gate: nothing is bought in the lead-in.
 func (p *period) Block() core.Block {
 	if p.data.LeadIn > 0 && p.inLeadIn(p.clock.Wall().UnixMilli()) {
-		return core.Block{Code: reason.ReduceOnly, Detail: "the backtest's period has not begun"}
+		return leadInBlock
 	}
 	return core.Block{}
 }

@@ -89,6 +89,13 @@ func (s *script) run(t *testing.T, d *backtest.Data, changes ...string) (*backte
 	if _, err := replay.Ledger(dir, nil); err != nil {
 		t.Errorf("replay: %v", err)
 	}
+	report, err := backtest.FromLedger(t.Context(), dir, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want, got := summary.MissedEntries, report.MissedEntries; !slices.Equal(want, got) {
+		t.Errorf("want the skipped buys %v in the ledger's report too, got %v", want, got)
+	}
 	return summary, nil
 }
 

@@ -47,15 +47,16 @@ func blockingRule(code reason.Code, d *core.Decision) string {
 	return d.Facts.Rules[0].Name
 }
 
-// tick counts a long that led to no order.
-func (m missedEntries) tick(o *core.Observation, d *core.Decision) {
+// tick counts a long that led to no order. s is the state after the tick.
+func (m missedEntries) tick(o *core.Observation, d *core.Decision, s *core.State) {
 	if w := d.Facts.Waiting; w != nil && w.Ended != reason.NewerLong { // it is missed only once it ends
 		if w.Ended != "" {
 			m[obstacle{code: w.Ended}]++
 		}
 		return
 	}
-	if o.Proposal == nil || o.Proposal.Want != core.Long || d.Facts.BeganWithPosition() {
+	held := d.Facts.BeganWithPosition() || s.Position.Qty > 0 // Facts that were read from a ledger can't tell.
+	if o.Proposal == nil || o.Proposal.Want != core.Long || held {
 		return
 	}
 	switch {

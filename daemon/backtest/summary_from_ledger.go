@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -71,7 +72,9 @@ func (r *ledgerRun) take(rec trades.Record) error {
 	if t.Obs == nil || t.Facts == nil {
 		return fmt.Errorf("record %d: expected a tick with an observation and facts, found none", rec.Seq)
 	}
-	r.tick(rec.MS, &t)
+	if !slices.Contains(t.Obs.Blocks, leadInBlock) {
+		r.tick(rec.MS, &t)
+	}
 	return nil
 }
 
