@@ -55,8 +55,8 @@ func showCommand() *cobra.Command {
 			if follow {
 				return cli.AsCheckFailure(show.Follow(c.Context(), out, args[0], f, 200*time.Millisecond))
 			}
-			if isEmpty(args[0]) {
-				return fmt.Errorf("%s is not a ledger: expected records in it, found none", args[0])
+			if err := requireRecords(args[0]); err != nil {
+				return err
 			}
 			return cli.AsCheckFailure(show.Records(out, args[0], f))
 		},
@@ -73,10 +73,10 @@ func showCommand() *cobra.Command {
 	return c
 }
 
-// isEmpty reports whether a folder can be read, and has no record.
-func isEmpty(dir string) bool {
+// requireRecords returns an error if a folder that the user has named can be read, and has no record.
+func requireRecords(dir string) error {
 	for range ledger.Scan(dir, 0) {
-		return false
+		return nil
 	}
-	return true
+	return fmt.Errorf("%s is not a ledger: expected records in it, found none", dir)
 }

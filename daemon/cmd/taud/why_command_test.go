@@ -66,3 +66,10 @@ func TestWhyTellsTheRetriesOfATooSmallPositionOnce(t *testing.T) {
 		t.Errorf("want the exit and its obstacle, got %+v", lines)
 	}
 }
+
+func TestWhyDoesNotTakeAWrongFolderForANewAgent(t *testing.T) {
+	code, _, stderr := command(t, "why", "--ledger", t.TempDir())
+	if code == 0 || !strings.Contains(stderr, "is not a ledger") {
+		t.Errorf("want a failure that names the mistake, got exit %d and %q", code, stderr)
+	}
+}
