@@ -14,6 +14,11 @@ func TestPartialExitBeginsOnlyAboveTheStopAndIsOfferedOnce(t *testing.T) {
 		t.Errorf("want no partial exit without a target, got %+v", got)
 	}
 	s.Strategy.ScaleOut = core.ScaleOut{KeepShare: one / 2, Bought: s.Position.Qty}
+	withoutStop := *s
+	withoutStop.Open = nil
+	if withoutStop.PartialExitIsNext(&w.params) {
+		t.Error("want a missing stop placed before the partial exit")
+	}
 	unconfirmed := func(o *core.StepObservation) { o.First = o.Reading }
 	if d := w.step("50", unconfirmed); !d.Idle() {
 		t.Fatalf("want the stop left alone below its price, got %+v", d)
