@@ -18,14 +18,14 @@ func failingOver(v view) (string, string, bool) {
 	if v.p.Failover.Standby == 0 {
 		return "", "", false
 	}
-	return plan.ReasonFailingOver, fmt.Sprintf("%s. The replacement pod %s-0 %s", silentDaemon(v.o),
+	return plan.ReasonFailingOver, fmt.Sprintf("%s. The standby pod %s-0 %s", silentDaemon(v.o),
 		desired.InstanceName(v.o.TauDaemon.Name, v.p.Failover.Standby), standbyProgress(v)), true
 }
 
 // failoverStuck: the agent gets no further standby, or its standby is rejected, refuses to take over or is late.
 func failoverStuck(v view) (string, string, bool) {
 	if v.p.Failover.Limited {
-		return plan.ReasonFailoverLimit, fmt.Sprintf("%s. The operator starts no replacement pod, because the agent "+
+		return plan.ReasonFailoverLimit, fmt.Sprintf("%s. The operator starts no standby pod, because the agent "+
 			"has already failed over %d times within a day. Find the cause. To allow failovers again, delete the "+
 			"old volumes with %s", silentDaemon(v.o), plan.KeptPerDay, deleteKept(v)), true
 	}

@@ -40,7 +40,7 @@ func TestStatusOfADeadNodeSaysWhatComesNext(t *testing.T) {
 		change func(*plan.Observed)
 		want   v1alpha1.State
 	}{
-		"worker-1 has stopped reporting. The replacement pod eth-usd-taud-5": {keeps(4, time.Hour),
+		"worker-1 has stopped reporting. The standby pod eth-usd-taud-5": {keeps(4, time.Hour),
 			v1alpha1.StatePending},
 		"pod eth-usd-taud-6-0 is about to be created": {keeps(5, 24*time.Hour),
 			v1alpha1.StatePending},

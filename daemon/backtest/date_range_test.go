@@ -67,7 +67,7 @@ func TestBuyAndHoldHasItsOwnSharpeRatioAndDrawdown(t *testing.T) {
 	s, _ := scripted(t, d, "F")
 	text := printed(t, s)
 	for _, want := range []string{
-		"market +21.00 % (buying once at the start and holding: +2.10 %, or +21.00)",
+		"market +21.00 % (buy and hold with the same order size: +2.10 %, or +21.00)",
 		"at most 0.00; buy and hold 1.09 %)", "do not vary; buy and hold 7.18)",
 	} {
 		if !strings.Contains(text, want) {

@@ -9,6 +9,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
@@ -117,7 +118,7 @@ func (s *Summary) printRun(w io.Writer) {
 	}
 	for i, q := range s.Quarantines {
 		row(first(i, "quarantines"), "%d because %s (%s), for %s of the time",
-			q.Incidents, explain.Meaning(q.Reason), q.Reason, share(q.Ticks, s.Ticks))
+			q.Incidents, explain.Meaning(q.Reason), v1alpha1.FaultReason(string(q.Reason)), share(q.Ticks, s.Ticks))
 	}
 	if s.Releases > 0 {
 		row("", "%d released manually", s.Releases)
@@ -252,7 +253,7 @@ func (s *Summary) otherFigures() []figure {
 func (s *Summary) benchmark() figure {
 	st := s.Statistics
 	net := sign(s.BuyAndHold.Net) + s.inQuote(s.BuyAndHold.Net)
-	detail := "buying once at the start and holding: " + change(st.HoldReturn) + ", or " + net
+	detail := "buy and hold with the same order size: " + change(st.HoldReturn) + ", or " + net
 	switch {
 	case !s.hasBenchmark():
 		detail = "no buy is possible at the first price"

@@ -218,7 +218,7 @@ func (u Units) MarkNote(ageMS int64, stopPrice, ignoredBid string) string {
 	if ignoredBid == "unknown" {
 		text += "; the exchange's bid is unknown"
 	} else if ignoredBid != "" {
-		text += "; the venue's bid of " + u.Price(ignoredBid) + " is far below the market, and ignored"
+		text += "; the exchange's bid of " + u.Price(ignoredBid) + " is far below the market, and ignored"
 	}
 	return text
 }

@@ -229,12 +229,20 @@ func (u Units) addAnomalies(b *Block, all []core.Anomaly) {
 	b.Message = cmp.Or(strings.Join(clauses, "; "), b.Message)
 }
 
+// sourceError returns the error of a price source without a leading code that its text only repeats.
+func sourceError(text string) string {
+	for _, code := range []string{"status: ", "connect: ", "deadline: "} {
+		text = strings.TrimPrefix(text, code)
+	}
+	return text
+}
+
 // addSourceErrors adds each failed price source. It uses no parentheses, because a detail is shown in
 // a pair of them.
 func (b *Block) addSourceErrors(o *core.Observation) {
 	for i := range o.Quotes {
 		if q := &o.Quotes[i]; q.Err != "" {
-			b.AddDetail(q.Source + " failed with " + q.Err)
+			b.AddDetail(q.Source + " failed: " + sourceError(q.Err))
 		}
 	}
 }
@@ -244,7 +252,7 @@ func failedSources(o *core.Observation) string {
 	var all []string
 	for i := range o.Quotes {
 		if q := &o.Quotes[i]; q.Err != "" {
-			all = append(all, WithDetail(q.Source, q.Err))
+			all = append(all, WithDetail(q.Source, sourceError(q.Err)))
 		}
 	}
 	return strings.Join(all, ", ")

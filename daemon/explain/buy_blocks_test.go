@@ -41,7 +41,7 @@ func TestBlocksListsEverythingThatBlocksBuys(t *testing.T) {
 		Flatten: true,
 		Closed:  "closed until 9:00",
 		Account: core.Account{MarketStatus: "cancel_only"},
-		Quotes:  []guard.Quote{{Source: "a", Err: "refused"}, {Source: "b", Err: "timeout"}},
+		Quotes:  []guard.Quote{{Source: "a", Err: "connect: refused"}, {Source: "b", Err: "timeout"}},
 		Blocks:  []core.Block{{Code: reason.SpecsNotProven}, {Code: reason.EngineUnavailable, Detail: "exit 1"}},
 	}
 	d := &core.Decision{Facts: core.Facts{
@@ -50,7 +50,7 @@ func TestBlocksListsEverythingThatBlocksBuys(t *testing.T) {
 	}}
 	want := []string{
 		"-1 the agent is quarantined (the drawdown limit is reached)",
-		"0 no source has a fresh price | a failed with refused; b failed with timeout",
+		"0 no source has a fresh price | a failed: refused; b failed: timeout",
 		"0 it is closed until 9:00",
 		"0 the specs are not proven",
 		"0 the Tau binary is not running | exit 1",

@@ -176,15 +176,23 @@ func (u Units) describeExit(position fixed.Value, cause string) string {
 	return "it must sell " + u.quantity(position) + ", because " + cause
 }
 
+// describeCut describes a buy that the loss limits have made smaller.
+func (u Units) describeCut(t *core.Tick) string {
+	value, _ := t.Act.Qty.Mul(t.Act.Limit, fixed.Floor) // core has computed the cost without an overflow
+	if p := t.Signal(); p != nil && p.Size > 0 && p.Size < fixed.One {
+		return "worth " + u.money(value) + ", which is the requested share of what the loss limits allow"
+	}
+	return fmt.Sprintf("reduced to %s so that its possible loss of %s fits the loss limits",
+		u.money(value), u.money(t.Act.Reserve.Amount))
+}
+
 // result describes the tick's order, or why there was none.
 func (u Units) result(t *core.Tick) phrase {
 	switch a := t.Act; {
 	case a != nil && a.Side == core.Buy:
 		text := fmt.Sprintf("ordered a buy of %s at up to %s", u.quantity(a.Qty), u.price(a.Limit))
 		if t.Facts.Cut {
-			value, _ := a.Qty.Mul(a.Limit, fixed.Floor) // core has computed the cost without an overflow
-			text += fmt.Sprintf(", reduced to %s so that its possible loss of %s fits the loss limits",
-				u.money(value), u.money(a.Reserve.Amount))
+			text += ", " + u.describeCut(t)
 		}
 		if t.Facts.Approved != "" {
 			text += ", as approved"

@@ -91,11 +91,16 @@ func TestBuyThatWasCutSaysToWhat(t *testing.T) {
 	buy := core.Action{Side: core.Buy, Qty: fixed.MustParse("0.23"), Limit: 2000 * fixed.One}
 	buy.Reserve.Amount = fixed.MustParse("29.99")
 	const ordered = "Ordered a buy of 0.23 ETH at up to 2,000 USD"
-	for cut, want := range map[bool]string{
-		false: ordered,
-		true:  ordered + ", reduced to 460 USD so that its possible loss of 29.99 USD fits the loss limits",
+	for want, c := range map[string]struct {
+		cut  bool
+		size fixed.Value
+	}{
+		ordered: {false, 0},
+		"reduced to 460 USD so that its possible loss of 29.99 USD fits the loss limits": {true, 0},
+		"worth 460 USD, which is the requested share of what the loss limits allow":      {true, fixed.One / 2},
 	} {
-		tick := core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{Cut: cut}, Act: &buy}
+		obs := core.Observation{Proposal: &core.Proposal{Want: core.Long, Size: c.size}}
+		tick := core.Tick{Obs: &obs, Facts: &core.Facts{Cut: c.cut}, Act: &buy}
 		if got := explain.UnitsOf("ETH/USD").Tick(&tick).Text(); !strings.HasSuffix(got, want+".") {
 			t.Errorf("expected a sentence that ends in %q, found %q", want, got)
 		}

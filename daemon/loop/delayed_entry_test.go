@@ -90,7 +90,7 @@ func TestLongThatIsPushedDuringASaleBuysAfterIt(t *testing.T) {
 	a := newPusher(t, "tick: {interval: 24h}")
 	a.playLong("long thin flat")
 	a.expectMessage(a.send("long&size=0.5"), "or a later one buys once the last position is sold, unless a "+
-		"cooldown or another limit blocks it. The long waits for that sale for up to 5 minutes")
+		"cooldown or another limit blocks it. The signal waits for that sale for up to 5 minutes")
 	a.playLong("well 1m")
 	a.expectHeld("2")
 }

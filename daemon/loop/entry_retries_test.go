@@ -159,7 +159,7 @@ func TestNewerLongSetsTheTermsOfTheRemainingTries(t *testing.T) {
 	a.send("long&stop=97&target=110")
 	a.venue.answer.Result = ""
 	a.expectMessage(a.send("long&size=0.5&stop=98&target=120"),
-		"buys, unless something blocks it by then. If an outage delays the buy, the long waits for up to 5 minutes. "+
+		"buys, unless something blocks it by then. If an outage delays the buy, the signal waits for up to 5 minutes. "+
 			"The strategy's stop will be 98, and its target 120")
 	a.Tick(2)
 	a.expectHeld("2")

@@ -41,7 +41,7 @@ func TestReplyToAPushSaysWhatTheTickThenDoes(t *testing.T) {
 		half    = "sells 2, so that the agent holds 50 % of what it bought"
 		updates = "updates the position's exit prices"
 		buys    = "buys, unless something blocks it by then. " +
-			"If an outage delays the buy, the long waits for up to 5 minutes"
+			"If an outage delays the buy, the signal waits for up to 5 minutes"
 	)
 	for _, c := range []struct {
 		earlier, signals, message string

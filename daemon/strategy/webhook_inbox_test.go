@@ -84,7 +84,7 @@ func TestSenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
 	for _, c := range []struct{ name, method, path, authorization, body, want string }{
 		{"a long that is blocked now", "POST", "/", "Bearer " + token, `{"want":"long","id":"a","why":"ema"}`,
 			`202 {"tick":7,"id":"a","message":"tick 7 buys only if this has ended by then: cooldown has 3 ticks left. ` +
-				`If an outage delays the buy, the long waits for up to 5 minutes"}`},
+				`If an outage delays the buy, the signal waits for up to 5 minutes"}`},
 		{"the same id again", "POST", "/", "Bearer " + token, `{"want":"long","id":"a"}`,
 			`202 {"tick":7,"id":"a","message":"ignored`},
 		{"an id of an earlier tick", "POST", "/", "Bearer " + token, `{"want":"long","id":"old"}`,

@@ -76,7 +76,7 @@ func (n *Next) predictLong(all *core.Folded) string {
 	if n.NeedsApproval {
 		buys = "asks the owner to approve the buy"
 	}
-	const life = ". If an outage delays the buy, the long waits for up to 5 minutes"
+	const life = ". If an outage delays the buy, the signal waits for up to 5 minutes"
 	switch {
 	case n.Requested && !n.Waiting && all.Below == 0:
 		return "ignores the new long if the earlier one still awaits approval" + n.levelsAfter(&all.Keeps)
@@ -89,7 +89,7 @@ func (n *Next) predictLong(all *core.Folded) string {
 		return text + levels
 	case n.Selling:
 		return "or a later one " + buys + " once the last position is sold, unless a cooldown or another limit " +
-			"blocks it. The long waits for that sale for up to 5 minutes" + levels
+			"blocks it. The signal waits for that sale for up to 5 minutes" + levels
 	case n.Blocked != "":
 		return buys + " only if this has ended by then: " + n.Blocked + life + levels
 	}

@@ -80,7 +80,8 @@ func TestStallHidesNoQuarantineAndIsShownByOpen(t *testing.T) {
 	td.Status = stalledAgent().Status
 	td.Status.Quarantine = quarantined().Status.Quarantine
 	p := clusterOf(t, interceptor.Funcs{}, td)
-	expect(t, p, "status", true, "a is 0", "also quarantined (MaxDrawdown); kubectl tau resume eth --incident q4709")
+	expect(t, p, "status", true, "a is 0",
+		"also quarantined (the drawdown limit is reached); kubectl tau resume eth --incident q4709")
 	var warning strings.Builder
 	open := dashboardCommand(&p)
 	open.SetErr(&warning)

@@ -42,7 +42,7 @@ func TestSearchFromTheCommandLine(t *testing.T) {
 	}
 	one := append(args[:len(args):len(args)], "--set", "strategy.signal.bandBps=10",
 		"--ledger", filepath.Join(dir, "out"))
-	if code, stdout, stderr := command(t, one...); code != 0 || !strings.Contains(stdout, "buying once at the start") {
+	if code, stdout, stderr := command(t, one...); code != 0 || !strings.Contains(stdout, "the same order size") {
 		t.Errorf("one combination: found %d, %s%s", code, stdout, stderr)
 	}
 	if code, _, stderr := command(t, "replay", filepath.Join(dir, "out")); code != 0 {

@@ -51,7 +51,7 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 	lines := [][2]string{
 		{"agent", agentspec.IdentityOf(c.Resource).String()},
 		{"orders", whereOrdersGo(c)},
-		{"prices", fmt.Sprintf("%s; a buy needs a fresh, matching price from at least %d",
+		{"prices", fmt.Sprintf("%s; a buy needs a fresh, matching price from at least %d of these sources",
 			strings.Join(sources, ", "), c.Params.Freshness.MinQuorum)},
 		{"tick interval", tickInterval(c)},
 		{"strategy", strategy},

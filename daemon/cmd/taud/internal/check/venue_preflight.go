@@ -116,7 +116,7 @@ func venueChecks(
 }
 
 func printPassed(p *terminal.Printer, c *config.Config, checks preflight.Result) error {
-	verdict := "the checks passed, so the agent is ready to trade; they traded nothing"
+	verdict := "the checks passed, so the exchange account is ready for this agent; nothing was traded"
 	if c.Mode == config.ModePaper {
 		verdict = "the checks passed for paper trading; your API key, fees and balance are checked only with mode: Live"
 	}
