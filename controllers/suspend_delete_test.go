@@ -287,6 +287,9 @@ func TestEventNamesTheExchangeStopThatADeletionLeaves(t *testing.T) {
 	w.pass()
 	got := w.events()
 	if len(got) != 1 || !strings.Contains(got[0], "Warning PositionLeft") || !strings.Contains(got[0], "3f9c") {
-		t.Errorf("expected one Event that names the order, found %q", got)
+		t.Fatalf("expected one Event that names the order, found %q", got)
+	}
+	if !strings.Contains(got[0], " ETH unsold") {
+		t.Errorf("expected the Event to name the coin, found %q", got[0])
 	}
 }
