@@ -84,7 +84,7 @@ func TestRunningPodIsNotRolledToAViolatingSpecLong(t *testing.T) {
 		"spec.risk.maxTotalLoss: the RiskPolicy requires at most 15000, but the agent has 15001"
 	w.expectStalled(v1alpha1.ReasonPolicyViolated,
 		expected+"). Correct the manifest, or ask the policy's owner to allow it. "+
-			"The agent's pod keeps running unchanged. The old limits")
+			"The agent buys nothing until")
 	if commands, _ := w.commands(); w.set().Generation != generation || !commands.ReduceOnly {
 		t.Errorf("expected the same template and no buys, found generation %d after %d, and %+v",
 			w.set().Generation, generation, commands)

@@ -143,7 +143,7 @@ func TestMissingConfigMapOfFirstSpecsBlocksBuys(t *testing.T) {
 	w.running(nil)
 	w.edit(withMySpecs)
 	w.settle()
-	w.expectStalled(v1alpha1.ReasonInvalidConfig, "nothing is bought until the new ones are")
+	w.expectStalled(v1alpha1.ReasonInvalidConfig, "buys nothing until your edit is applied")
 	if commands, _ := w.commands(); !commands.ReduceOnly || commands.Flatten {
 		t.Errorf("want neither buys nor a sale, got %+v", commands)
 	}

@@ -377,7 +377,7 @@ func TestEditThatOvertakesARolloutKeepsTheApprovedScriptAndBuysNothing(t *testin
 	w.settle()
 	w.expectScript("overtaken", "two")
 	c := meta.FindStatusCondition(w.resource().Status.Conditions, v1alpha1.ConditionUpToDate)
-	if !strings.Contains(c.Message, "nothing is bought until the new ones are") {
+	if !strings.Contains(c.Message, "buys nothing until your edit is applied") {
 		t.Errorf("expected the limits to count as edited, found %q", c.Message)
 	}
 }

@@ -59,8 +59,8 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		add(updateWaits[is.Reason], is.Reason, "Update", is.Message)
 	}
 	if before.RejectedHead != nil && after.RejectedHead == nil {
-		add(normal, "LedgerAccepted", "Witness", "The operator has accepted the agent's ledger, and lifts its halt. "+
-			"It had halted the agent after finding that "+ledgerFault(before.RejectedHead.Reason)+".")
+		add(normal, "LedgerAccepted", "Witness", "The agent was halted after a check found that "+
+			ledgerFault(before.RejectedHead.Reason)+". That has been resolved, so this halt ends.")
 	}
 	if before.Quarantine != nil && after.Quarantine == nil && after.Position != nil { // else another ledger begins
 		add(normal, "Released", "Release", "The quarantine has ended, and no longer blocks buys.")
@@ -92,6 +92,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 	case v1alpha1.StatePaused:
 		if after.Quarantine == nil { // else the quarantine is the Event
 			cause, _, _ := strings.Cut(blocks.Message, "\n")
+			cause = strings.TrimSuffix(cause, " ("+blocks.Reason+")") // After a command, it reads as an argument.
 			add(warning, "Paused", "Pause", "The agent buys nothing, because "+cause+".")
 		}
 	case v1alpha1.StateRunning:

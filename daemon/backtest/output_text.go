@@ -117,7 +117,7 @@ func (s *Summary) printRun(w io.Writer) {
 			share(s.FreshTicks, s.Ticks), share(s.QuarantinedTicks, s.Ticks))
 	}
 	for i, q := range s.Quarantines {
-		row(first(i, "quarantines"), "%d because %s (%s), for %s of the time",
+		row(first(i, "quarantines"), "%d, because %s (%s); that was %s of the run",
 			q.Incidents, explain.Meaning(q.Reason), v1alpha1.FaultReason(string(q.Reason)), share(q.Ticks, s.Ticks))
 	}
 	if s.Releases > 0 {

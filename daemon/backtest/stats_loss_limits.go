@@ -81,7 +81,7 @@ func worstDay(results []result) (worst fixed.Value) {
 
 // budgetFigures returns the worst 24 hours, and what the loss limits did.
 func (s *Summary) budgetFigures() []figure {
-	all := []figure{{Name: "worst 24 hours", Value: s.gain(-s.WorstDay), Detail: "counting only what was sold"}}
+	all := []figure{{Name: "worst 24 hours", Value: s.gain(-s.WorstDay), Detail: "realized PnL"}}
 	u := s.Budget
 	if u == nil {
 		return all

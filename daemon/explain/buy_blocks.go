@@ -229,8 +229,8 @@ func (u Units) addAnomalies(b *Block, all []core.Anomaly) {
 	b.Message = cmp.Or(strings.Join(clauses, "; "), b.Message)
 }
 
-// sourceError returns the error of a price source without a leading code that its text only repeats.
-func sourceError(text string) string {
+// SourceError returns the error of a price source without a leading code that its text only repeats.
+func SourceError(text string) string {
 	for _, code := range []string{"status: ", "connect: ", "deadline: "} {
 		text = strings.TrimPrefix(text, code)
 	}
@@ -242,7 +242,7 @@ func sourceError(text string) string {
 func (b *Block) addSourceErrors(o *core.Observation) {
 	for i := range o.Quotes {
 		if q := &o.Quotes[i]; q.Err != "" {
-			b.AddDetail(q.Source + " failed: " + sourceError(q.Err))
+			b.AddDetail(q.Source + " failed: " + SourceError(q.Err))
 		}
 	}
 }
@@ -252,7 +252,7 @@ func failedSources(o *core.Observation) string {
 	var all []string
 	for i := range o.Quotes {
 		if q := &o.Quotes[i]; q.Err != "" {
-			all = append(all, WithDetail(q.Source, sourceError(q.Err)))
+			all = append(all, WithDetail(q.Source, SourceError(q.Err)))
 		}
 	}
 	return strings.Join(all, ", ")

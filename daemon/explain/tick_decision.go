@@ -182,7 +182,7 @@ func (u Units) describeCut(t *core.Tick) string {
 	if p := t.Signal(); p != nil && p.Size > 0 && p.Size < fixed.One {
 		return "worth " + u.money(value) + ", which is the requested share of what the loss limits allow"
 	}
-	return fmt.Sprintf("reduced to %s so that its possible loss of %s fits the loss limits",
+	return fmt.Sprintf("with the total reduced to %s so that its possible loss of %s fits the loss limits",
 		u.money(value), u.money(t.Act.Reserve.Amount))
 }
 

@@ -36,7 +36,7 @@ func TestFirstTickShowsTheSignalTheNextChanceAndTheHistory(t *testing.T) {
 
 	const next = "The next candle closes on 14 Nov at 22:14 UTC"
 	const want = "3 of 3 sources agree on 100 USD. The strategy wanted to buy. " + next +
-		", and the agent can't buy before then.\n"
+		", and the agent buys nothing until it has seen that candle.\n"
 	if got := screen.String(); !strings.HasSuffix(got, want) || strings.Count(got, "\n") != 1 {
 		t.Errorf("want one line that ends with %q, got %q", want, got)
 	}

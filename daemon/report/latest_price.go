@@ -33,7 +33,7 @@ func outagePlan(p *core.Params, s *core.State) string {
 	const kept = "the agent keeps the position meanwhile, because "
 	switch outlasts := s.OutlastsOutage(p); {
 	case outlasts && p.Outage.Hold == core.HoldOnPaper:
-		return kept + "in mode Live a stop order at the exchange would protect it"
+		return kept + "paper trading imitates mode Live, in which a stop order at the exchange protects it"
 	case outlasts:
 		return kept + "a stop order at the exchange protects it"
 	case p.Outage.GraceMS == 0:

@@ -61,7 +61,8 @@ func (r *Reporter) noteWarnings(e *loop.TickEvent, warnings []core.Anomaly, sour
 func staleSources(sources []Source) (clauses []string) {
 	for i := range sources {
 		if s := &sources[i]; !s.OK {
-			clauses = append(clauses, explain.WithDetail("the source "+s.Name+" is not used", s.Why))
+			why := explain.SourceError(s.Why)
+			clauses = append(clauses, explain.WithDetail("the source "+s.Name+" is not used", why))
 		}
 	}
 	return clauses

@@ -31,7 +31,7 @@ risk: {maxLossPerDay: 30, maxTotalLoss: 150, maxDrawdownBps: 1000}`
 		{noPrice, "about 29.70 USD instead of 990.08 USD"},
 		{noPrice + "economics: {tradeShareBps: null, tradeQuantity: 1}", "up to 29.70 USD"},
 		{"risk: {maxDrawdownBps: 1499}", "a loss of 149.90, before the total loss limit of 150;"},
-		{"risk: {maxDrawdownBps: 1500}", "drawdown limit  if equity falls 15 % from its peak (150 at the start)"},
+		{"risk: {maxDrawdownBps: 1500}", "if equity falls 15 % from its peak (at first, a loss of 150)"},
 		{"risk: {maxDailyLossBps: 200}", "maxHoldingTime, maxLossPerDay, "},
 	} {
 		_, stdout, stderr := command(t, "check", "--config", filepath.Join(folder(t, usual, c.spec), "agent.yaml"))

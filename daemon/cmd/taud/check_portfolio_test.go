@@ -41,7 +41,7 @@ func TestFileIsCheckedAsAWholeAndUnderItsPolicy(t *testing.T) {
 	}{
 		{"check", "", "", 0, []string{
 			"eth ETH/USD 300 USD 20 USD 70 USD 29.88 USD 3 % total 600 USD 40 USD 140 USD 59.76 USD",
-			"kraken gets about 2 a minute, and only while", "it binds btc details", "does not bind eth",
+			"sends kraken about 2 a minute, and only while", "it binds btc details", "does not bind eth",
 		}},
 		{"check", "ETH/USD}", "ETH/USD, risk: {stopLossBps: 500}}", 2, []string{dropped}},
 		{"run", "ETH/USD}", "ETH/USD, risk: {stopLossBps: 500}}", 2, []string{dropped}},

@@ -35,7 +35,7 @@ func auditArchive(c *cobra.Command, url, dir string) error {
 	p := terminal.NewPrinter(c.OutOrStdout())
 	p.Linef("key       %s", found.Key)
 	p.Linef("head      %s is the hash of the last record", found.Head.Leaf)
-	p.Linef("root      %s is the hash of all records together", found.Head.Root)
+	p.Linef("root      %s is a second hash, of all records, which signatures and proofs refer to", found.Head.Root)
 	printObjects(p, &found.Fetched)
 	printArrivals(p, &found.Arrivals)
 	replayed, err := replay.Ledger(dir, progress(c.ErrOrStderr()))

@@ -107,9 +107,9 @@ func printVerified(w io.Writer, r ledger.VerifyResult, asJSON bool) error {
 	p := terminal.NewPrinter(w)
 	p.Linef("records   %d", r.Head.Size)
 	p.Linef("head      %s is the hash of the last record", r.Head.Leaf)
-	p.Linef("root      %s is the hash of all records together", r.Head.Root)
+	p.Linef("root      %s is a second hash, of all records, which signatures and proofs refer to", r.Head.Root)
 	if signed := r.Head.Size - r.Unsigned; signed > 0 {
-		p.Linef("signed    the first %d records have a valid signature of the key %s", signed, r.Key)
+		p.Linef("signed    %d of %d records have a valid signature of the key %s", signed, r.Head.Size, r.Key)
 	}
 	if len(r.Matches) == 0 {
 		p.Linef("unsigned  %d records lack a verified signature", r.Unsigned)

@@ -13,7 +13,7 @@ func printRuleFiles(p *terminal.Printer, periods []replay.RuleFilePeriod) {
 	for i, period := range periods {
 		before := periods[max(i-1, 0)].Files
 		if len(period.Files) == 0 {
-			p.Linef("records %d to %d were written with no risk rule files of your own in force",
+			p.Linef("records %d to %d were written without custom rule files",
 				period.First, period.Last)
 		} else {
 			p.Linef("records %d to %d had these rule files:", period.First, period.Last)

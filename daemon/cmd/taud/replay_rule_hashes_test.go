@@ -23,12 +23,12 @@ func TestReplayListsTheRuleFilesOfEachPeriod(t *testing.T) {
 		a.Start()
 		a.Stop()
 	}
-	want := fmt.Sprintf(`records 0 to 2 were written with no risk rule files of your own in force
+	want := fmt.Sprintf(`records 0 to 2 were written without custom rule files
 records 3 to 8 had these rule files:
   %x  mine.tau (added)
 records 9 to 11 had these rule files:
   %x  mine.tau (edited)
-records 12 to 14 were written with no risk rule files of your own in force
+records 12 to 14 were written without custom rule files
   mine.tau was removed
 `, sha256.Sum256([]byte(first)), sha256.Sum256([]byte(edited)))
 	if _, out, stderr := command(t, "replay", a.Dir); !strings.Contains(out, want) {

@@ -91,7 +91,7 @@ func DescribeLosses(u explain.Units, r *v1alpha1.LossReport, now time.Time, flat
 		spent: u.Money(r.LostInTotal) + " lost, against a limit of " + u.Money(r.MaxTotalLoss),
 	}
 	if gain, gained := strings.CutPrefix(r.LostInTotal, "-"); gained {
-		t.Total += "; your net gain of " + u.Money(gain) + " can be lost before this limit counts"
+		t.Total += "; your net gain of " + u.Money(gain) + " would have to be lost first"
 	}
 	if Exceeds(r.MaxTotalLoss, r.LostInTotal) {
 		t.spent += ", which leaves too little for another buy"

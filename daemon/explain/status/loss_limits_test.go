@@ -50,7 +50,7 @@ func TestLossesInWords(t *testing.T) {
 			"30 USD in 24 hours and 150 USD in total; what is used of them is unknown"},
 		{losses("0", "0", "0", "30", 0), unused},
 		{losses("0.1", "-0.456", "29.72379", "0.17621", 0), "daily loss limit: 0.10 of 30 USD used|" +
-			"total loss limit: 0 of 150 USD used; your net gain of 0.46 USD can be lost before this limit counts|" +
+			"total loss limit: 0 of 150 USD used; your net gain of 0.46 USD would have to be lost first|" +
 			"if it is sold as planned, the open position loses at most 29.72 USD"},
 		{losses("31", "31", "0", "0", 0), "daily loss limit: 31 of 30 USD used|total loss limit: 31 of 150 USD used|" +
 			"a loss can exceed its limit if the price jumps past the stop, or the limit is lowered"},

@@ -109,7 +109,7 @@ func ScaleOut(u explain.Units, r *v1alpha1.ScaleOutReport) string {
 		return ""
 	}
 	hold, _ := fixed.Parse(r.Hold) // the daemon has formatted it
-	progress := "the rest is sold"
+	progress := "the rest has been sold"
 	switch {
 	case r.Denied != "":
 		progress = explain.PartialExitDenied(reason.Code(r.Denied))

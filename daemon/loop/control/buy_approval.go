@@ -113,7 +113,7 @@ func (k *Handler) takeDenial(ms int64, request command.Request) error {
 // refusal explains why nothing can be approved or denied under an ID.
 func (k *Handler) refusal(id string, anotherWaits bool) string {
 	if !k.Params.Approval.Required() {
-		return "the agent runs without risk.approval, so its buys do not wait"
+		return "the agent runs without risk.approval, so its buys need no approval"
 	}
 	return explain.NoSuchBuy(id, anotherWaits)
 }

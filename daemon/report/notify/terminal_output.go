@@ -125,7 +125,7 @@ func (n *narrator) tellFirstSignal(e *loop.TickEvent, t *core.Tick) bool {
 	}
 	n.toldSignal = true
 	if next != "" && !e.State.Holds() && t.Request == nil {
-		next += ", and the agent can't buy before then"
+		next += ", and the agent buys nothing until it has seen that candle"
 	}
 	price := fmt.Sprintf("%d of %d sources agree on %s",
 		t.Facts.Fresh.Quorum, len(t.Obs.Quotes), n.units.Price(t.Facts.Price.String()))

@@ -136,12 +136,13 @@ func requestLines(loads map[string]agent.Load) [][2]string {
 	var lines []string
 	for _, exchange := range slices.Sorted(maps.Keys(loads)) {
 		load := loads[exchange]
-		text := fmt.Sprintf("%s gets about %s, and only while its price stream is down", exchange, rate(load.Polling))
+		text := fmt.Sprintf("the agent sends %s about %s, and only while its price stream is down",
+			exchange, rate(load.Polling))
 		switch {
 		case rate(load.Streaming) == rate(load.Polling):
-			text = exchange + " gets about " + rate(load.Polling)
+			text = "the agent sends " + exchange + " about " + rate(load.Polling)
 		case load.Streaming > 0:
-			text = fmt.Sprintf("%s gets about %s, or %s while its price stream is down",
+			text = fmt.Sprintf("the agent sends %s about %s, or %s while its price stream is down",
 				exchange, rate(load.Streaming), rate(load.Polling))
 		}
 		lines = append(lines, text)

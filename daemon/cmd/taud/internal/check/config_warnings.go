@@ -47,7 +47,7 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 		all = append(all, fmt.Sprintf("mode Live buys nothing with these specs, which are %v", err))
 	}
 	if first := explain.DrawdownFirst(UnitsOf(c), &c.Params); first != "" {
-		all = append(all, first+"; if you did not intend that, make the two limits agree")
+		all = append(all, first+"; if you did not intend that, change one of these limits")
 	}
 	all = append(all, burnWarnings(s)...)
 	field := "tradeQuantity"

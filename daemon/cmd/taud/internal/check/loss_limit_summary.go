@@ -91,7 +91,8 @@ func tighterAmount(p *core.Params) string {
 func drawdownLimit(c *config.Config) string {
 	bps := c.Params.Risk.MaxDrawdownBps
 	loss, _ := c.Params.Capital.MulBps(bps, fixed.Floor) // a fraction cannot overflow
-	return fmt.Sprintf("if equity falls %s from its peak (%s at the start), the agent sells and waits for you",
+	return fmt.Sprintf("if equity falls %s from its peak (at first, a loss of %s), "+
+		"the agent sells, and buys nothing until you resume it",
 		percent(bps), UnitsOf(c).Money(loss.String()))
 }
 

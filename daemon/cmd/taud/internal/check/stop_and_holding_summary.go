@@ -102,7 +102,7 @@ func stops(c *config.Config) string {
 	r := &c.Params.Risk
 	interval := c.Tick.Interval
 	var all []string
-	trailing := "below the highest price at a tick since the entry"
+	trailing := "below the highest price that any tick has seen since the buy"
 	if interval == 24*time.Hour && c.Strategy.Candles != nil {
 		trailing = "below the highest daily close since the entry"
 	}
@@ -127,7 +127,7 @@ func stops(c *config.Config) string {
 	if all == nil {
 		return "none"
 	}
-	return "sell at " + strings.Join(all, "; ")
+	return "sell at " + strings.Join(all, ", or at ")
 }
 
 // stopCheck describes what guards a position between ticks.
@@ -231,8 +231,8 @@ func partialExitLimit(c *config.Config) string {
 // outageRule describes what happens to a position while the prices have no quorum.
 func outageRule(c *config.Config) string {
 	rule := c.Params.Outage
-	sold := "sold after " + inWords(1, time.Duration(rule.GraceMS)*time.Millisecond)
-	const thinMarket = "; in a market with few trades, that stop can trigger late and exceed the loss limits"
+	sold := "sold after " + inWords(1, time.Duration(rule.GraceMS)*time.Millisecond) + " without prices"
+	const thinMarket = "; in a thin market, that order can trigger late, so you can lose more than your limits"
 	switch {
 	case rule.GraceMS == 0:
 		return "a position is sold at once"
@@ -241,7 +241,8 @@ func outageRule(c *config.Config) string {
 	case c.Policy != nil && c.Bound() && policy.BoundsOutages(c.Policy):
 		return "a position is " + sold + ", because the risk policy has maxPriceAge without requireExchangeStop"
 	case rule.Hold == core.HoldOnPaper:
-		return "a position is kept, because in mode Live a stop order at the exchange protects it" + thinMarket
+		return "if the price sources fail, a position is kept, " +
+			"as it would be in mode Live, where a stop order at the exchange protects it" + thinMarket
 	}
 	return "a position is " + sold + ", unless a stop order at the exchange protects it" + thinMarket
 }

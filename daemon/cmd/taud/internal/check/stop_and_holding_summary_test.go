@@ -33,7 +33,7 @@ func TestPartialExitLimitNamesWhatTheAgentCannotSell(t *testing.T) {
 
 func TestOutageRuleWarnsOfThinMarkets(t *testing.T) {
 	c := configtest.New(t, config.Machine{}, binance)
-	const want = "in a market with few trades"
+	const want = "in a thin market"
 	if got := outageRule(c); !strings.Contains(got, want) {
 		t.Errorf("expected %q, found %q", want, got)
 	}
