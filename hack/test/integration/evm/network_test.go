@@ -102,6 +102,9 @@ func TestTransactionIsNeitherSentTwiceNorLostOnABadNetwork(t *testing.T) {
 
 func (tr *disruption) happen(t *testing.T, side core.Side) {
 	c := startUniswap(t)
+	// A block gets the machine's time, unless the chain is ahead of that. On a slow machine, the order's
+	// deadline would then pass while the test waits for the network. Each block moves the chain a second.
+	c.blocks(90)
 	p := standing(t, c.url)
 	l := network.Serve(t, "node", p)
 	a := newTrader(c)
@@ -138,7 +141,7 @@ func (tr *disruption) happen(t *testing.T, side core.Side) {
 		t.Fatalf("expected a %s, and %q, found %+v", side, tr.message, first)
 	}
 	if tr.accepted != nil {
-		a.blocks(1) // before the order's deadline, also on a slow machine
+		a.blocks(1)
 	}
 	a.ticks(1, 0) // a rejection causes an anomaly at the next tick
 	if tr.reason == core.OrderRejected {
