@@ -23,6 +23,9 @@ import (
 //  5. A read that has neither a response nor room waits for one of them.
 //  6. A market without a position waits for room before its preflight and its ticks.
 //  7. Preflights give way to an exit, and routine reads too while it searches for a lost order.
+//  8. While reads keep failing, they are repeated only with room to spare, or after outagePause. A
+//     failed read serves no other market, so an outage would otherwise use up the calls that the
+//     exits need when it ends.
 
 // MarketsPerKey is how many markets can share a key. With more, an order would use up too much of its
 // deadline while it waits for its turn.
@@ -42,8 +45,10 @@ const (
 	// longestAwait bounds a flat agent's wait for the rate limit, so that the agent does not look
 	// hung.
 	longestAwait = 20 * time.Second
-	claimTime    = 5 * time.Second
-	roomPoll     = 100 * time.Millisecond
+	// outagePause is longer than counterDecay, so that the counter falls during an outage.
+	outagePause = 2 * counterDecay
+	claimTime   = 5 * time.Second
+	roomPoll    = 100 * time.Millisecond
 )
 
 // need is how much a read's caller depends on a recent response.
@@ -67,6 +72,8 @@ type Key struct {
 	txids     map[string]string    // the latest order, by pair
 	changedAt map[string]time.Time // for rule 3, by pair
 	claimedAt [flat + 1]time.Time  // for rule 7, by the need that gives way
+	failures  int                  // for rule 8: how many reads in a row have failed
+	failedAt  time.Time            // when the last of them did
 }
 
 type response struct {
@@ -163,6 +170,23 @@ func (c *client) givesWay() (claimed bool) {
 	return claimed
 }
 
+// inOutage reports whether rule 8 holds reads back.
+func (c *client) inOutage() (failing bool) {
+	c.withKey(func(k *Key) { failing = k.failures > 1 && venue.Within(c.now(), k.failedAt, outagePause) })
+	return failing
+}
+
+// noteRead counts the result of a read for rule 8. The caller holds the lock.
+func (k *Key) noteRead(now time.Time, f *failure) {
+	switch {
+	case f == nil || f.gone:
+		k.failures = 0
+	case f.sent && !f.rejected: // A key that lacks one permission must not delay its other reads.
+		k.failures++
+		k.failedAt = now
+	}
+}
+
 // follow adds an order to the status queries of all markets on the key, so that one response serves
 // them all.
 func (c *client) follow(txid string) { c.withKey(func(k *Key) { k.txids[c.pair] = txid }) }
@@ -251,7 +275,7 @@ func (c *client) readForAll(ctx context.Context, keep reserve, method string, fo
 	if body := c.lastResponse(method, form); body != nil {
 		return decode(body, into)
 	}
-	if c.givesWay() {
+	if c.givesWay() || keep > afterCancel && c.inOutage() {
 		keep = routineReserve
 	}
 	probe := form.Get("txid") == unknownTxID
@@ -264,6 +288,7 @@ func (c *client) readForAll(ctx context.Context, keep reserve, method string, fo
 	asked := c.now()
 	f := c.call(ctx, keep, method, form, into)
 	c.withKey(func(k *Key) {
+		k.noteRead(c.now(), f)
 		maps.DeleteFunc(k.responses, func(_ string, r response) bool { return asked.Sub(r.asked) > flatAge })
 		switch {
 		case f == nil || probe && f.gone:

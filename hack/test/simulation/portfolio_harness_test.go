@@ -147,7 +147,7 @@ func runPortfolio(t *testing.T, k keying, play func(*portfolioWorld)) {
 			a.kill()
 			check(server.Close())
 			time.Sleep(time.Hour) // for the requests that are still on their way
-			if t.Failed() {
+			if t.Failed() || traceOutput() != nil {
 				t.Log(a.logged())
 			}
 		}()

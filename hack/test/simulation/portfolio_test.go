@@ -113,7 +113,7 @@ func TestFourMarketsOnOneKrakenKeySellAfterAnOutage(t *testing.T) {
 		a.setPrice(1800, fourCoins...)
 		time.Sleep(time.Minute)
 		a.overload(false)
-		t.Logf("all sold after %v", a.awaitHeld(0, 25*time.Second))
+		t.Logf("all sold after %v", a.awaitHeld(0, 15*time.Second))
 	})
 }
 
