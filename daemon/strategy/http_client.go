@@ -9,7 +9,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptrace"
-	"net/url"
 	"sync/atomic"
 	"time"
 
@@ -39,22 +38,20 @@ type HTTP struct {
 // NewHTTP returns a strategy that is served at a URL. Each request carries the token file's content
 // as its Bearer token, unless the file name is empty. A request waits for at most timeout.
 func NewHTTP(url string, token credential.File, timeout time.Duration) *HTTP {
-	return newHTTP(url, token, timeout, http.ProxyFromEnvironment)
+	return newHTTP(url, token, timeout, httpx.NewTransport())
 }
 
 // NewContainer returns the strategy in the agent's own strategy pod. It uses no proxy, which could
 // not reach that pod.
 func NewContainer(url string, timeout time.Duration) *HTTP {
-	s := newHTTP(url, "", timeout, nil)
+	transport := httpx.NewTransport()
+	transport.Settings.Proxy = nil
+	s := newHTTP(url, "", timeout, transport)
 	s.ownPod = true
 	return s
 }
 
-func newHTTP(address string, token credential.File, timeout time.Duration, proxy func(
-	*http.Request,
-) (*url.URL, error)) *HTTP {
-	transport := httpx.NewTransport()
-	transport.Settings.Proxy = proxy
+func newHTTP(address string, token credential.File, timeout time.Duration, transport *httpx.Transport) *HTTP {
 	return &HTTP{url: address, token: token, timeout: timeout, client: &http.Client{
 		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return errors.New("redirects are not followed") },

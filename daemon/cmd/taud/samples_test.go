@@ -164,11 +164,14 @@ func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 	s.until("a buy by freqtrade", "buy", freqtrade(config.Webhook.Entry))
 	s.until("a sale by freqtrade", "sell", freqtrade(config.Webhook.Exit))
 
-	tier.Program(t, "curl")
+	if err := exec.CommandContext(t.Context(), "curl", "--fail-with-body", "--version").Run(); err != nil {
+		tier.Missing(t, "curl 7.76 or later: %v", err)
+	}
 	script := func(want string) func() {
 		return func() {
 			c := exec.CommandContext(t.Context(), filepath.Join(samples, "push.sh"), want, "because of it")
-			c.Env = append(os.Environ(), "TOKEN_FILE="+filepath.Join(secretOf(s.dir), "token"), "INBOX=http://"+address)
+			c.Env = append(os.Environ(), "TOKEN_FILE="+filepath.Join(secretOf(s.dir), "token"), "INBOX=http://"+address,
+				"no_proxy=*")
 			if out, err := c.CombinedOutput(); err != nil || !strings.Contains(string(out), `"message":`) {
 				t.Fatalf("push.sh %s: %v: %s", want, err, out)
 			}

@@ -19,9 +19,21 @@ const (
 	connectTimeout = 5 * time.Second
 )
 
-// Dial opens the connections of each client that is created from now on. Only a simulation replaces
-// it: like the root certificates, the network belongs to the whole process.
-var Dial = (&net.Dialer{Timeout: connectTimeout}).DialContext
+// DialFunc opens a connection, as [net.Dialer.DialContext] does.
+type DialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
+
+// Dial replaces the network for each client that is created from now on, unless it is nil. Only a
+// simulation sets it: like the root certificates, the network belongs to the whole process.
+var Dial DialFunc
+
+// route returns how a new client reaches its servers. The proxy of the environment is a part of the
+// real network, so a simulated network has none.
+func route() (dial DialFunc, proxy func(*http.Request) (*url.URL, error)) {
+	if Dial != nil {
+		return Dial, http.ProxyURL(nil)
+	}
+	return (&net.Dialer{Timeout: connectTimeout}).DialContext, http.ProxyFromEnvironment
+}
 
 // NewClient returns an HTTP client with its own connection pool, so that a hanging server cannot
 // starve another. It follows a redirect only on the same host and never from TLS to plain HTTP,
@@ -36,9 +48,10 @@ func NewClient() *http.Client {
 func NewTransport() *Transport {
 	http1 := new(http.Protocols)
 	http1.SetHTTP1(true)
+	dial, proxy := route()
 	settings := &http.Transport{
-		Proxy:                  http.ProxyFromEnvironment,
-		DialContext:            Dial,
+		Proxy:                  proxy,
+		DialContext:            dial,
 		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12},
 		TLSHandshakeTimeout:    connectTimeout,
 		MaxResponseHeaderBytes: maxHeaderBytes,

@@ -36,13 +36,13 @@ func Reach(ctx context.Context, url string) (status int, _ error) {
 // without sending anything. If a proxy serves the URL, only the proxy is tried. The error quotes
 // neither the URL nor the server.
 func NewConnectProbe(url string) func(context.Context) error {
-	dial := Dial
+	dial, proxyFor := route()
 	return func(ctx context.Context) error {
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 		if err != nil {
 			return errors.New("expected a URL, found another text")
 		}
-		proxy, _ := http.ProxyFromEnvironment(request) // The real request reports a malformed setting.
+		proxy, _ := proxyFor(request) // The real request reports a malformed setting.
 		to := cmp.Or(proxy, request.URL)
 		connection, err := dial(ctx, "tcp", net.JoinHostPort(to.Hostname(), cmp.Or(to.Port(), defaultPorts[to.Scheme])))
 		if err != nil {

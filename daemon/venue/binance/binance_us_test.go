@@ -53,11 +53,10 @@ func TestUSPreflightTakesTheFeeFromTheAccount(t *testing.T) {
 
 func TestUSIsDialledOverIPv4(t *testing.T) {
 	m := newUSMarket(t)
-	dial := httpx.Dial
-	defer func() { httpx.Dial = dial }()
+	defer func() { httpx.Dial = nil }()
 	httpx.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 		m.With(func(s *state) { s.IPv6 = network != "tcp4" })
-		return dial(ctx, network, address)
+		return new(net.Dialer).DialContext(ctx, network, address)
 	}
 	m.restart()
 	m.do(m.buy(), core.Filled)

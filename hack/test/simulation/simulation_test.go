@@ -47,7 +47,6 @@ func TestMain(m *testing.M) {
 	roots := x509.NewCertPool()
 	roots.AddCert(certificate.Leaf)
 	x509.SetFallbackRoots(roots)
-	check(os.Setenv("NO_PROXY", "*"))
 	runtime.GOMAXPROCS(1)     // goroutines then run in nearly the same order each time
 	debug.SetGCPercent(1000)  // the heap is small
 	debug.SetTraceback("all") // for the watchdog
