@@ -12,6 +12,5 @@
 //		...
 //	}
 //
-// A test binary that is killed, by a panic or by the -timeout of go test, leaves its API server and
-// etcd behind.
+// The API server and etcd end with the test binary, also after Ctrl-C, a panic or a timeout.
 package envtest
