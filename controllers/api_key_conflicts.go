@@ -24,7 +24,7 @@ type keyClaims struct {
 
 // observeAPIKey sets o.APIKey. It looks for another TauDaemon with the same key, unless the Lease
 // already carries the operator's confirmation that there is none.
-func (r *Reconciler) observeAPIKey(ctx context.Context, o *plan.Observed) error {
+func (r *TauDaemonReconciler) observeAPIKey(ctx context.Context, o *plan.Observed) error {
 	td := o.TauDaemon
 	id := o.APIKeyID()
 	claims := &r.keyClaims
@@ -56,7 +56,7 @@ func (r *Reconciler) observeAPIKey(ctx context.Context, o *plan.Observed) error 
 }
 
 // usersOfKey returns the agents that have the key in their status or in r.keyClaims, which must be locked.
-func (r *Reconciler) usersOfKey(ctx context.Context, id string) ([]v1alpha1.TauDaemon, error) {
+func (r *TauDaemonReconciler) usersOfKey(ctx context.Context, id string) ([]v1alpha1.TauDaemon, error) {
 	users := &v1alpha1.TauDaemonList{}
 	if err := r.Client.List(ctx, users, withAPIKey(id), client.UnsafeDisableDeepCopy); err != nil {
 		return nil, err

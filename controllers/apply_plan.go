@@ -21,7 +21,7 @@ type step func(*applier, context.Context) status.Result
 
 // applier is what a step sees.
 type applier struct {
-	*Reconciler
+	*TauDaemonReconciler
 	observed *plan.Observed
 	// before is the combined result of the earlier steps. If one failed, plan no longer has the
 	// actions that depend on it.
@@ -32,7 +32,7 @@ type applier struct {
 // apply executes the plan. If a step fails, the remaining steps still run: a volume that cannot
 // grow must not prevent a suspend. But a pod is deleted only when everything that its successor
 // needs is in place.
-func (r *Reconciler) apply(ctx context.Context, o *plan.Observed, p *plan.Plan) status.Result {
+func (r *TauDaemonReconciler) apply(ctx context.Context, o *plan.Observed, p *plan.Plan) status.Result {
 	steps := []step{(*applier).applyCommands, (*applier).anchors}
 	switch {
 	case !o.TauDaemon.DeletionTimestamp.IsZero():
@@ -46,7 +46,7 @@ func (r *Reconciler) apply(ctx context.Context, o *plan.Observed, p *plan.Plan) 
 		)
 	}
 	steps = append(steps, (*applier).failover, (*applier).applyPDB, (*applier).giveUp)
-	a := applier{Reconciler: r, observed: o, plan: p}
+	a := applier{TauDaemonReconciler: r, observed: o, plan: p}
 	done := a.run(ctx, steps)
 	done.Rejected, done.Err = classify(done.Err)
 	if done.Err != nil {

@@ -37,7 +37,7 @@ func TestBooksOutliveTheLeaseTheResourceAndTheVolumeLong(t *testing.T) {
 		}
 	}
 	refreshPolicy := func() {
-		_, err := w.r.reconcilePolicy(w.ctx, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(policy)})
+		_, err := w.r.policyReconciler().Reconcile(w.ctx, ctrl.Request{NamespacedName: policyKey(policy)})
 		w.must(err)
 	}
 	report(10, "first")

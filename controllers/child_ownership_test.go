@@ -303,7 +303,7 @@ func TestPassThatHangsFailsTheHealthCheck(t *testing.T) {
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	clock := clocktesting.NewFakePassiveClock(now)
 	stuck := stuckReader{entered: make(chan struct{}), leave: make(chan struct{})}
-	r := &Reconciler{Client: stuck, Clock: clock}
+	r := &TauDaemonReconciler{Client: stuck, Clock: clock}
 	ended := make(chan error, 1)
 	go func() {
 		_, err := r.Reconcile(t.Context(), ctrl.Request{

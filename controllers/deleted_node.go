@@ -14,7 +14,7 @@ import (
 // +kubebuilder:rbac:groups="",resources=nodes;persistentvolumes,verbs=get
 
 // observeNode sets o.DeletedNode. plan/lost_volume.go has the rules.
-func (r *Reconciler) observeNode(ctx context.Context, o *plan.Observed) error {
+func (r *TauDaemonReconciler) observeNode(ctx context.Context, o *plan.Observed) error {
 	if !o.Unscheduled() || o.MayFailOver() {
 		return nil
 	}

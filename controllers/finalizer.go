@@ -20,7 +20,7 @@ const Finalizer = "taudaemon.io/flatten"
 
 // finalize adds the finalizer while onStop is Flatten, and removes it otherwise. The API server
 // rejects new finalizers on a resource that is being deleted.
-func (r *Reconciler) finalize(ctx context.Context, td *v1alpha1.TauDaemon) error {
+func (r *TauDaemonReconciler) finalize(ctx context.Context, td *v1alpha1.TauDaemon) error {
 	if td.Spec.OnStop != v1alpha1.StopFlatten {
 		return r.releaseFinalizer(ctx, td)
 	}
@@ -30,7 +30,7 @@ func (r *Reconciler) finalize(ctx context.Context, td *v1alpha1.TauDaemon) error
 	return r.patchFinalizers(ctx, td, func() { controllerutil.AddFinalizer(td, Finalizer) })
 }
 
-func (r *Reconciler) releaseFinalizer(ctx context.Context, td *v1alpha1.TauDaemon) error {
+func (r *TauDaemonReconciler) releaseFinalizer(ctx context.Context, td *v1alpha1.TauDaemon) error {
 	if !controllerutil.ContainsFinalizer(td, Finalizer) {
 		return nil
 	}
@@ -39,7 +39,7 @@ func (r *Reconciler) releaseFinalizer(ctx context.Context, td *v1alpha1.TauDaemo
 
 // patchFinalizers changes the list of finalizers. A merge patch replaces the whole list, so an
 // optimistic lock protects finalizers that other controllers add concurrently.
-func (r *Reconciler) patchFinalizers(ctx context.Context, td *v1alpha1.TauDaemon, change func()) error {
+func (r *TauDaemonReconciler) patchFinalizers(ctx context.Context, td *v1alpha1.TauDaemon, change func()) error {
 	before := td.DeepCopy()
 	change()
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})

@@ -74,7 +74,7 @@ func TestDaemonReadsTheWholePolicyOnlyAfterAChange(t *testing.T) {
 
 func TestSlowOperatorLosesNoProof(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
+	w := newWorldIn(t, envtest.Client(t), &Scope{}) // A manager writes too, so no response may be repeated.
 	pod := w.running(nil)
 	// The operator's first write of the status waits until three more reports have arrived.
 	var writing sync.Once

@@ -24,7 +24,7 @@ var errNoImageVolumes = errors.New("spec.engine.tau.image needs image volumes, w
 // checkImageVolume returns an error if the wanted template has an image volume that the API server
 // would not store. Without the feature gate ImageVolume it silently drops the volume, and the pod
 // could not start.
-func (r *Reconciler) checkImageVolume(ctx context.Context, o *plan.Observed) error {
+func (r *TauDaemonReconciler) checkImageVolume(ctx context.Context, o *plan.Observed) error {
 	tau := o.TauDaemon.Spec.Engine.Tau
 	digest := o.Wanted.Template.Digest
 	last := &o.Memory.ImageVolume
@@ -37,7 +37,7 @@ func (r *Reconciler) checkImageVolume(ctx context.Context, o *plan.Observed) err
 	return last.Err
 }
 
-func (r *Reconciler) dryRunImageVolume(ctx context.Context, o *plan.Observed) error {
+func (r *TauDaemonReconciler) dryRunImageVolume(ctx context.Context, o *plan.Observed) error {
 	if err := r.completeWanted(o); err != nil {
 		return err
 	}

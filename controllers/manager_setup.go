@@ -194,7 +194,7 @@ func APIPorts(ctx context.Context, c client.Reader) ([]int32, error) {
 
 // SetupWithManager registers r with the manager, and adds a health check that fails while a
 // reconcile hangs.
-func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
+func (r *TauDaemonReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	byLabel := handler.EnqueueRequestsFromMapFunc(func(_ context.Context, obj client.Object) []reconcile.Request {
 		return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: obj.GetNamespace(),
 			Name: desired.ResourceName(obj.GetLabels())}}}

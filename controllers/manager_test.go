@@ -87,7 +87,7 @@ func startManager(t *testing.T, f *fleet, options ...func(*rest.Config)) *writes
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &Reconciler{
+	r := &TauDaemonReconciler{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder(FieldOwner),
 		Clock: clock.RealClock{}, Settings: desired.Settings{Image: testImage}, Specs: specs.Bundled(),
 	}

@@ -37,7 +37,7 @@ func TestAgentTakesLittleOfTheOperatorsMemory(t *testing.T) {
 	unwritten, err := json.Marshal(remembered.Unwritten)
 	w.must(err)
 	kept := make([]any, 0, agents*len(encoded))
-	r := &Reconciler{}
+	r := &TauDaemonReconciler{}
 	before := heap()
 	for i := range agents {
 		for _, object := range encoded {

@@ -26,12 +26,12 @@ import (
 )
 
 // load returns the resource, or nil if it is gone. The garbage collector then deletes its children.
-func (r *Reconciler) load(ctx context.Context, key types.NamespacedName) (*v1alpha1.TauDaemon, error) {
+func (r *TauDaemonReconciler) load(ctx context.Context, key types.NamespacedName) (*v1alpha1.TauDaemon, error) {
 	td := &v1alpha1.TauDaemon{}
 	err := r.Client.Get(ctx, key, td)
 	if apierrors.IsNotFound(err) {
 		if last := r.memories.forget(key).WithPosition; last != nil {
-			r.recordEvents(last, status.Deleted(last))
+			recordEvents(r.Recorder, last, status.Deleted(last))
 		}
 		r.slots.release(key)
 		return nil, nil
@@ -43,7 +43,7 @@ func (r *Reconciler) load(ctx context.Context, key types.NamespacedName) (*v1alp
 }
 
 // observe reads the children and the report. It persists nothing.
-func (r *Reconciler) observe(ctx context.Context, td *v1alpha1.TauDaemon) (*plan.Observed, error) {
+func (r *TauDaemonReconciler) observe(ctx context.Context, td *v1alpha1.TauDaemon) (*plan.Observed, error) {
 	o := &plan.Observed{TauDaemon: td, Now: r.Clock.Now(), Stop: plan.StopOf(td)}
 	o.Memory = r.memories.get(client.ObjectKeyFromObject(td), td.UID)
 	if err := r.observeChildren(ctx, o); err != nil {
@@ -82,7 +82,7 @@ func (r *Reconciler) observe(ctx context.Context, td *v1alpha1.TauDaemon) (*plan
 }
 
 // observeSpec renders the spec, and checks that the operator and the cluster allow the result.
-func (r *Reconciler) observeSpec(ctx context.Context, o *plan.Observed) error {
+func (r *TauDaemonReconciler) observeSpec(ctx context.Context, o *plan.Observed) error {
 	td := toRender(o)
 	files, err := r.readFiles(ctx, td, &o.Memory.Files, o.Now)
 	if err != nil {
@@ -124,7 +124,7 @@ func proveRules(td *v1alpha1.TauDaemon, specs plan.UserSpecs, m *plan.Memory) er
 	return m.RulesErr
 }
 
-func (r *Reconciler) observeChildren(ctx context.Context, o *plan.Observed) error {
+func (r *TauDaemonReconciler) observeChildren(ctx context.Context, o *plan.Observed) error {
 	td := o.TauDaemon
 	if err := r.observeInstances(ctx, o); err != nil {
 		return err
@@ -179,7 +179,7 @@ func (r *Reconciler) observeChildren(ctx context.Context, o *plan.Observed) erro
 // find reads one child into *slot, or sets *slot to nil if there is none that is ours. The cache
 // holds no object without our label, and only the name of an object that no TauDaemon controls. So
 // find queries the API server for every object that is not clearly ours.
-func find[T client.Object](ctx context.Context, r *Reconciler, o *plan.Observed, name string, slot *T) error {
+func find[T client.Object](ctx context.Context, r *TauDaemonReconciler, o *plan.Observed, name string, slot *T) error {
 	obj := *slot
 	var none T
 	*slot = none
@@ -208,7 +208,7 @@ func find[T client.Object](ctx context.Context, r *Reconciler, o *plan.Observed,
 
 // findConfigMaps finds the resource's ConfigMaps. It includes those of the wanted and the approved
 // template even if they are orphaned.
-func (r *Reconciler) findConfigMaps(ctx context.Context, o *plan.Observed) error {
+func (r *TauDaemonReconciler) findConfigMaps(ctx context.Context, o *plan.Observed) error {
 	list := &corev1.ConfigMapList{}
 	err := r.Client.List(ctx, list, client.InNamespace(o.TauDaemon.Namespace), childOf(o.TauDaemon.Name))
 	if err != nil {
@@ -238,7 +238,7 @@ func (r *Reconciler) findConfigMaps(ctx context.Context, o *plan.Observed) error
 // findDaemonPod returns the daemon's pod, or nil. After its StatefulSet was deleted, that pod runs on for a
 // while with its former owner, or with none. It still counts, because it may still trade, and because the next
 // StatefulSet adopts an orphan with our name and label.
-func (r *Reconciler) findDaemonPod(ctx context.Context, o *plan.Observed) (*corev1.Pod, error) {
+func (r *TauDaemonReconciler) findDaemonPod(ctx context.Context, o *plan.Observed) (*corev1.Pod, error) {
 	pod, err := r.findPod(ctx, o.StatefulSet)
 	if pod != nil || err != nil {
 		return pod, err
@@ -256,7 +256,7 @@ func (r *Reconciler) findDaemonPod(ctx context.Context, o *plan.Observed) (*core
 
 // findPod returns the pod that set controls, or nil. Labels alone prove nothing, because anyone can
 // put them on a pod. set may be nil.
-func (r *Reconciler) findPod(ctx context.Context, set *appsv1.StatefulSet) (found *corev1.Pod, err error) {
+func (r *TauDaemonReconciler) findPod(ctx context.Context, set *appsv1.StatefulSet) (found *corev1.Pod, err error) {
 	if set == nil {
 		return found, nil
 	}

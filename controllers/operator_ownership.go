@@ -37,7 +37,7 @@ func managedByAnother(td *v1alpha1.TauDaemon, namespace string) bool {
 }
 
 // claim tries to make this operator the resource's manager, and reports whether it now is.
-func (r *Reconciler) claim(ctx context.Context, td *v1alpha1.TauDaemon) (bool, error) {
+func (r *TauDaemonReconciler) claim(ctx context.Context, td *v1alpha1.TauDaemon) (bool, error) {
 	if td.Status.Operator == r.Namespace {
 		return true, nil
 	}
@@ -47,7 +47,7 @@ func (r *Reconciler) claim(ctx context.Context, td *v1alpha1.TauDaemon) (bool, e
 			return false, nil // each report causes a reconcile
 		}
 		if why := r.whyStillActive(ctx, td.Status.Operator); why != "" {
-			r.recordEvents(td, []status.Event{{
+			recordEvents(r.Recorder, td, []status.Event{{
 				Type: corev1.EventTypeWarning, Reason: "OtherOperator", Action: "Reconcile",
 				Message: fmt.Sprintf("two operators watch this agent. The one in namespace %s leaves it to "+
 					"the one in namespace %s, %s. "+
@@ -67,7 +67,7 @@ func (r *Reconciler) claim(ctx context.Context, td *v1alpha1.TauDaemon) (bool, e
 }
 
 // whyStillActive returns why the operator in that namespace keeps its agents, or "".
-func (r *Reconciler) whyStillActive(ctx context.Context, namespace string) string {
+func (r *TauDaemonReconciler) whyStillActive(ctx context.Context, namespace string) string {
 	lease := &coordinationv1.Lease{}
 	switch err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: LeaderLease}, lease); {
 	case apierrors.IsNotFound(err):
@@ -81,10 +81,10 @@ func (r *Reconciler) whyStillActive(ctx context.Context, namespace string) strin
 }
 
 // setOperator writes status.operator, and updates td. It conflicts if td is outdated.
-func (r *Reconciler) setOperator(ctx context.Context, td *v1alpha1.TauDaemon, namespace string) error {
+func (r *TauDaemonReconciler) setOperator(ctx context.Context, td *v1alpha1.TauDaemon, namespace string) error {
 	td.Status.Operator = namespace
 	target := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: td.Namespace, Name: td.Name}}
-	if err := r.replaceStatus(ctx, target, td.ResourceVersion, &td.Status); err != nil {
+	if err := replaceStatus(ctx, r.Client, target, td.ResourceVersion, &td.Status); err != nil {
 		return fmt.Errorf("write status.operator of TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
 	}
 	td.ResourceVersion = target.ResourceVersion

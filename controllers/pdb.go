@@ -30,7 +30,7 @@ func (a *applier) applyPDB(ctx context.Context) status.Result {
 		return status.Result{}
 	}
 	seen := &plan.Observed{TauDaemon: td} // a foreign budget must not stall the agent, as other names do
-	switch err := find(ctx, a.Reconciler, seen, name, &live); {
+	switch err := find(ctx, a.TauDaemonReconciler, seen, name, &live); {
 	case err != nil:
 		return failed(err)
 	case wanted && len(seen.Taken)+len(seen.Leaving) > 0:

@@ -39,7 +39,7 @@ func (a *applier) role(ctx context.Context) status.Result {
 }
 
 // observeBackup sets o.Backup if the StatefulSet is gone.
-func (r *Reconciler) observeBackup(ctx context.Context, o *plan.Observed) error {
+func (r *TauDaemonReconciler) observeBackup(ctx context.Context, o *plan.Observed) error {
 	if o.StatefulSet != nil || o.Role == nil || !metav1.IsControlledBy(o.Role, o.TauDaemon) {
 		return nil
 	}

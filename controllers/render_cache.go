@@ -9,7 +9,7 @@ import (
 // render is desired.Render with a cache, because most reconciles are triggered by a report and
 // change no template. If the inputs are the same as before, render returns only the template's
 // metadata, which is all that a plan needs.
-func (r *Reconciler) render(td *v1alpha1.TauDaemon, o *plan.Observed) (*desired.Agent, error) {
+func (r *TauDaemonReconciler) render(td *v1alpha1.TauDaemon, o *plan.Observed) (*desired.Agent, error) {
 	m := &o.Memory
 	if m.RenderedFrom == r.renderInputs(o) && o.Applied != nil {
 		return &desired.Agent{Template: new(m.Rendered)}, nil
@@ -17,13 +17,13 @@ func (r *Reconciler) render(td *v1alpha1.TauDaemon, o *plan.Observed) (*desired.
 	return desired.Render(td, r.Settings, m.Files.Specs.Set, m.Files.Script)
 }
 
-func (r *Reconciler) renderInputs(o *plan.Observed) uint64 {
+func (r *TauDaemonReconciler) renderInputs(o *plan.Observed) uint64 {
 	return plan.HashJSON([]any{o.TauDaemon.Generation, o.LostLive(), o.Memory.Files.Script, r.Settings})
 }
 
 // rememberRendered caches the template's outline. It skips agents with user-supplied specs, because
 // their proof changes the template.
-func (r *Reconciler) rememberRendered(o *plan.Observed) {
+func (r *TauDaemonReconciler) rememberRendered(o *plan.Observed) {
 	if o.Wanted != nil && o.TauDaemon.Spec.Engine.Specs == nil {
 		o.Memory.Rendered = *o.Wanted.Template.Metadata()
 		o.Memory.RenderedFrom = r.renderInputs(o)
@@ -31,7 +31,7 @@ func (r *Reconciler) rememberRendered(o *plan.Observed) {
 }
 
 // completeWanted renders the rest of o.Wanted, if that is an outline.
-func (r *Reconciler) completeWanted(o *plan.Observed) error {
+func (r *TauDaemonReconciler) completeWanted(o *plan.Observed) error {
 	if o.Wanted == nil || !o.Wanted.IsOutline() {
 		return nil
 	}

@@ -228,7 +228,7 @@ func TestKillSwitchSurvivesAnApplyAPruneAndANewPolicyLong(t *testing.T) {
 	expectSwitch := func(after string) {
 		t.Helper()
 		policy := policyFor(w.ns)
-		_, err := w.r.reconcilePolicy(w.ctx, ctrl.Request{NamespacedName: policyKey(policy)})
+		_, err := w.r.policyReconciler().Reconcile(w.ctx, ctrl.Request{NamespacedName: policyKey(policy)})
 		w.must(errors.Join(err, w.c.Get(w.ctx, policyKey(policy), policy)))
 		if s := policy.Status; s.KillSwitch != v1alpha1.KillSwitchPause || s.Incident != 7 {
 			t.Errorf("after %s: expected Pause as incident 7, found %q as %d", after, s.KillSwitch, s.Incident)
@@ -260,7 +260,7 @@ func TestUnchangedPolicyIsWrittenOnce(t *testing.T) {
 	liveOnKraken(&td.Spec)
 	w.must(errors.Join(w.c.Create(w.ctx, td), w.c.Create(w.ctx, policy)))
 	for _, want := range []int{1, 0} {
-		_, err := w.r.reconcilePolicy(w.ctx, ctrl.Request{NamespacedName: policyKey(td)})
+		_, err := w.r.policyReconciler().Reconcile(w.ctx, ctrl.Request{NamespacedName: policyKey(td)})
 		if wrote := w.writes.take(); err != nil || len(wrote) != want {
 			t.Errorf("expected %d writes, found %v, %v", want, wrote, err)
 		}

@@ -30,7 +30,7 @@ func (u *rolloutSlots) release(key types.NamespacedName) {
 
 // observeRolloutSlot acquires a rollout slot if the agent is ready for a new version, and sets
 // o.NoSlot if it gets none. It releases a slot that the agent does not need.
-func (r *Reconciler) observeRolloutSlot(ctx context.Context, o *plan.Observed) error {
+func (r *TauDaemonReconciler) observeRolloutSlot(ctx context.Context, o *plan.Observed) error {
 	key := client.ObjectKeyFromObject(o.TauDaemon)
 	switch {
 	case o.Frozen():

@@ -20,7 +20,7 @@ import (
 // observeProof sets o.Proof. A verdict is kept in status, which only the operator writes, so it
 // outlives both the operator and the Job. A failed read shows in the SpecsProven condition: failing
 // the reconcile would also hold up commands and stops.
-func (r *Reconciler) observeProof(ctx context.Context, o *plan.Observed) {
+func (r *TauDaemonReconciler) observeProof(ctx context.Context, o *plan.Observed) {
 	td := o.TauDaemon
 	p := &o.Proof
 	if o.Wanted == nil {

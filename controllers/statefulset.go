@@ -20,7 +20,9 @@ import (
 
 // whole returns the template with its Apply field set. The cache omits that field, and holds only a
 // template's metadata.
-func (r *Reconciler) whole(ctx context.Context, o *plan.Observed, t *desired.Template) (*desired.Template, error) {
+func (r *TauDaemonReconciler) whole(
+	ctx context.Context, o *plan.Observed, t *desired.Template,
+) (*desired.Template, error) {
 	if t.Apply != nil {
 		return t, nil
 	}

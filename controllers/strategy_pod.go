@@ -18,7 +18,7 @@ import (
 )
 
 // observeStrategy reads the children that run spec.strategy.program.
-func (r *Reconciler) observeStrategy(ctx context.Context, o *plan.Observed) (err error) {
+func (r *TauDaemonReconciler) observeStrategy(ctx context.Context, o *plan.Observed) (err error) {
 	s := &o.Strategy
 	s.StatefulSet = &appsv1.StatefulSet{}
 	s.Service = &corev1.Service{}
@@ -37,7 +37,7 @@ func (r *Reconciler) observeStrategy(ctx context.Context, o *plan.Observed) (err
 // findIf is find for an optional child. If the child is not wanted, findIf only looks in the cache
 // for a leftover of ours, so that the user's own objects may use the name.
 func findIf[T client.Object](
-	ctx context.Context, r *Reconciler, o *plan.Observed, wanted bool, name string, slot *T,
+	ctx context.Context, r *TauDaemonReconciler, o *plan.Observed, wanted bool, name string, slot *T,
 ) error {
 	if wanted {
 		return find(ctx, r, o, name, slot)

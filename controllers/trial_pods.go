@@ -19,7 +19,7 @@ import (
 // This file observes, creates and deletes the trial pods. plan/trial_pods.go has the rules.
 
 // observeTrialPods sets o.TrialPods.
-func (r *Reconciler) observeTrialPods(ctx context.Context, o *plan.Observed) error {
+func (r *TauDaemonReconciler) observeTrialPods(ctx context.Context, o *plan.Observed) error {
 	td := o.TauDaemon
 	for _, name := range []string{desired.DaemonTrialName(td.Name), desired.StrategyTrialName(td.Name)} {
 		pod := &corev1.Pod{}

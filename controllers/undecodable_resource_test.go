@@ -131,7 +131,7 @@ func TestUndecodablePolicyHoldsEditsBackAndIsNotEnforced(t *testing.T) {
 	settlePolicy := func() {
 		w.events()
 		for range 2 {
-			_, err := w.r.reconcilePolicy(w.ctx, ctrl.Request{NamespacedName: policyKey(policy)})
+			_, err := w.r.policyReconciler().Reconcile(w.ctx, ctrl.Request{NamespacedName: policyKey(policy)})
 			w.must(err)
 		}
 		w.must(w.c.Get(w.ctx, policyKey(policy), policy))
@@ -169,7 +169,7 @@ func TestUninstallReleasesAnUndecodableResourceAndLeavesItsSpec(t *testing.T) {
 
 func TestManagerServesOtherNamespacesBesideUndecodableResources(t *testing.T) {
 	t.Parallel()
-	bad := newWorld(t)
+	bad := newWorldIn(t, envtest.Client(t), &Scope{}) // A manager writes too, so no response may be repeated.
 	bad.create(nil)
 	bad.breakSpec()
 	bad.settle()

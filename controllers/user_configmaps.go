@@ -23,7 +23,7 @@ import (
 
 // readFiles returns the specs and the script that the resource requests. known is the result of the
 // previous reconcile. An error means that a read failed; a missing or invalid ConfigMap is in the result.
-func (r *Reconciler) readFiles(
+func (r *TauDaemonReconciler) readFiles(
 	ctx context.Context, td *v1alpha1.TauDaemon, known *plan.UserFiles, now time.Time,
 ) (files plan.UserFiles, err error) {
 	if !known.Read.IsZero() && known.Generation == td.Generation && now.Before(known.Expires()) {
@@ -51,7 +51,7 @@ func (r *Reconciler) readFiles(
 	return files, nil
 }
 
-func (r *Reconciler) readSpecs(
+func (r *TauDaemonReconciler) readSpecs(
 	ctx context.Context, td *v1alpha1.TauDaemon, known plan.UserSpecs,
 ) (plan.UserSpecs, error) {
 	cm := &corev1.ConfigMap{}
@@ -73,7 +73,7 @@ func (r *Reconciler) readSpecs(
 }
 
 // readScript returns the copy of the strategy's files as they are now.
-func (r *Reconciler) readScript(
+func (r *TauDaemonReconciler) readScript(
 	ctx context.Context, td *v1alpha1.TauDaemon,
 ) (*applycore.ConfigMapApplyConfiguration, error) {
 	cm := &corev1.ConfigMap{}

@@ -59,7 +59,7 @@ func (a *accounts) noteLease(account string, lease *coordinationv1.Lease) {
 //
 // A Lease without an owner does not block the account, because no daemon renews it and the next
 // daemon waits it out. So an attacker cannot block an account by creating a Lease.
-func (r *Reconciler) accountUser(ctx context.Context, td *v1alpha1.TauDaemon) (string, error) {
+func (r *TauDaemonReconciler) accountUser(ctx context.Context, td *v1alpha1.TauDaemon) (string, error) {
 	account := desired.AccountDigest(td)
 	if account == "" {
 		return "", nil
@@ -100,7 +100,7 @@ func (r *Reconciler) accountUser(ctx context.Context, td *v1alpha1.TauDaemon) (s
 }
 
 // agentWithUID returns that agent, or nil if it is gone. The caller must not change it.
-func (r *Reconciler) agentWithUID(ctx context.Context, uid types.UID) (*v1alpha1.TauDaemon, error) {
+func (r *TauDaemonReconciler) agentWithUID(ctx context.Context, uid types.UID) (*v1alpha1.TauDaemon, error) {
 	list := &v1alpha1.TauDaemonList{}
 	if err := r.Client.List(ctx, list, withUID(uid), client.UnsafeDisableDeepCopy); err != nil || len(list.Items) == 0 {
 		return nil, err

@@ -333,3 +333,11 @@ func chart(t *testing.T, folder string) string {
 	}
 	return out.String()
 }
+
+func TestKustomizationOfTheSamplesCreatesOnePaperAgent(t *testing.T) {
+	stdout, stderr, err := envtest.Kubectl(t, "apply", "-k", "config/samples", "--dry-run=server",
+		"--namespace", envtest.Namespace(t), "-o", "jsonpath={.kind} {.spec.mode}")
+	if want := "TauDaemon Paper"; err != nil || stdout != want {
+		t.Errorf("expected %q, found %q, error %v: %s", want, stdout, err, stderr)
+	}
+}

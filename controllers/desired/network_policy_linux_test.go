@@ -103,7 +103,6 @@ type link struct {
 // after its label desired.LabelName.
 func enforce(t *testing.T, built any, pod string, peers []string, links []link) {
 	t.Helper()
-	tier.Root(t)
 	tier.Program(t, "nft")
 	tier.Program(t, "ip")
 	run := func(stdin, name string, args ...string) {
@@ -116,7 +115,9 @@ func enforce(t *testing.T, built any, pod string, peers []string, links []link) 
 	}
 	network := func(of string) string { return fmt.Sprintf("td%d-%s", os.Getpid(), of) }
 	make := func(of string) {
-		run("", "ip", "netns", "add", network(of))
+		if out, err := exec.CommandContext(t.Context(), "ip", "netns", "add", network(of)).CombinedOutput(); err != nil {
+			tier.Missing(t, "the right to create a network namespace: %v: %s", err, out)
+		}
 		t.Cleanup(func() { _ = exec.Command("ip", "netns", "delete", network(of)).Run() })
 	}
 	make(pod)

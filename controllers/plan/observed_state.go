@@ -23,7 +23,7 @@ type Observed struct {
 
 	// Wanted is the rendered spec, forced to mode Live if LostLive is true. It is nil if WantedErr
 	// is set, or if Proof or Violation blocks it. It may hold only the template's metadata until
-	// Reconciler.completeWanted renders the rest.
+	// TauDaemonReconciler.completeWanted renders the rest.
 	Wanted    *desired.Agent
 	WantedErr error
 	// Proof is the state of the proof of the wanted specs.
@@ -103,7 +103,7 @@ type Strategy struct {
 }
 
 // ReadTemplate sets o.Applied from the StatefulSet or its Backup. The cache holds only an
-// outline of a template, so Apply is left nil: see Reconciler.whole in package controllers.
+// outline of a template, so Apply is left nil: see TauDaemonReconciler.whole in package controllers.
 func (o *Observed) ReadTemplate() {
 	if t, err := desired.ApprovedTemplate(o.record()); err == nil {
 		o.Applied = t.Metadata()

@@ -112,7 +112,8 @@ func TestBadFlagsAreRefusedBeforeAnythingStarts(t *testing.T) {
 		"no leader":         {[]string{"--taud-image=x", "--leader-elect=false"}, "-leader-elect"},
 		"a bad extra rule": {[]string{"--taud-image=x", "--agent-extra-egress=[{ports: [{port: 0}]}]"},
 			"-agent-extra-egress: rule 1: port"},
-		"an argument": {[]string{"run"}, "run"},
+		"a missing kubeconfig": {[]string{"--taud-image=x", "--kubeconfig=/missing"}, "stat /missing"},
+		"an argument":          {[]string{"run"}, "run"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := execute(t.Context(), test.args, io.Discard)
@@ -146,5 +147,18 @@ func TestLogNamesAnEventSource(t *testing.T) {
 	log.Info("starting", "source", watch, "ports", []int{1})
 	if want := `"source":"kind source: *v1alpha1.RiskPolicy","ports":[1]`; !strings.Contains(out.String(), want) {
 		t.Errorf("expected %s, found %s", want, out.String())
+	}
+}
+
+func TestLeaseNamespaceIsThePodsOrThatOfADefaultInstallation(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "namespace")
+	if got := ownNamespace(file); got != "taudaemon-system" {
+		t.Errorf("expected taudaemon-system outside a pod, found %q", got)
+	}
+	if err := os.WriteFile(file, []byte("team"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got := ownNamespace(file); got != "team" {
+		t.Errorf("expected the pod's namespace team, found %q", got)
 	}
 }

@@ -33,8 +33,8 @@ const FieldOwner = "taudaemon-operator"
 // separately from the claim.
 const AnchorOwner = "taudaemon-operator-witness"
 
-// Reconciler reconciles the children of a TauDaemon with its spec, and writes its status.
-type Reconciler struct {
+// TauDaemonReconciler reconciles the children of a TauDaemon with its spec, and writes its status.
+type TauDaemonReconciler struct {
 	// Client writes, and reads from the cache, which holds labelled objects only, and has the indexes
 	// of cache_indexes.go.
 	Client client.Client
@@ -73,7 +73,7 @@ const reconcileTimeout = 5 * time.Minute
 
 // hung returns an error if a reconcile runs long past reconcileTimeout. It is then blocked on
 // something that ignores its context, and only restarting the operator helps.
-func (r *Reconciler) hung(*http.Request) (err error) {
+func (r *TauDaemonReconciler) hung(*http.Request) (err error) {
 	r.inFlight.Range(func(name, begin any) bool {
 		if took := r.Clock.Since(begin.(time.Time)); took > 2*reconcileTimeout {
 			err = fmt.Errorf("reconciling TauDaemon %s has taken %s, more than the limit of %s: restart the operator",
@@ -85,7 +85,7 @@ func (r *Reconciler) hung(*http.Request) (err error) {
 }
 
 // Reconcile reconciles one TauDaemon. A write conflict causes a requeue, not an error.
-func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+func (r *TauDaemonReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	r.inFlight.Store(req.NamespacedName, r.Clock.Now())
 	defer r.inFlight.Delete(req.NamespacedName)
 	result, err := r.reconcile(ctx, req.NamespacedName)
@@ -95,7 +95,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return result, err
 }
 
-func (r *Reconciler) reconcile(ctx context.Context, key types.NamespacedName) (ctrl.Result, error) {
+func (r *TauDaemonReconciler) reconcile(ctx context.Context, key types.NamespacedName) (ctrl.Result, error) {
 	td, err := r.load(ctx, key)
 	if td == nil || err != nil {
 		return ctrl.Result{}, err
@@ -107,7 +107,7 @@ func (r *Reconciler) reconcile(ctx context.Context, key types.NamespacedName) (c
 	if !ours {
 		return ctrl.Result{RequeueAfter: plan.TakenRetry}, nil
 	}
-	r.recordEvents(td, status.Undecoded(td.Undecoded)) // even if the status then can't be replaced
+	recordEvents(r.Recorder, td, status.Undecoded(td.Undecoded)) // even if the status then can't be replaced
 	if err := r.finalize(ctx, td); err != nil {
 		return ctrl.Result{}, err
 	}
@@ -152,7 +152,9 @@ type statusChange struct {
 //
 // It defers the write if only per-tick figures changed, and another report is expected to trigger it later.
 // The head that includes the last change of state does not wait.
-func (r *Reconciler) publish(ctx context.Context, seen *plan.Observed, m *plan.Memory, c statusChange) (err error) {
+func (r *TauDaemonReconciler) publish(
+	ctx context.Context, seen *plan.Observed, m *plan.Memory, c statusChange,
+) (err error) {
 	damaged := seen.TauDaemon.Undecoded.Status != ""
 	changed := damaged || len(c.news) > 0 || !status.SameState(c.stored, c.next)
 	if changed {
@@ -176,7 +178,7 @@ func (r *Reconciler) publish(ctx context.Context, seen *plan.Observed, m *plan.M
 	if pruned {
 		m.Unwritten = c.next // otherwise each reconcile would repeat the Events of all recent trades
 	}
-	r.recordEvents(seen.TauDaemon, c.news)
+	recordEvents(r.Recorder, seen.TauDaemon, c.news)
 	return nil
 }
 
@@ -194,11 +196,11 @@ const conflictRetry = time.Second
 
 // writeStatus replaces the status, and reports whether the API server has pruned it. The optimistic lock
 // prevents writing it to a new resource of the same name.
-func (r *Reconciler) writeStatus(
+func (r *TauDaemonReconciler) writeStatus(
 	ctx context.Context, td *v1alpha1.TauDaemon, next *v1alpha1.TauDaemonStatus,
 ) (pruned bool, err error) {
 	target := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: td.Namespace, Name: td.Name}}
-	err = r.replaceStatus(ctx, target, td.ResourceVersion, next)
+	err = replaceStatus(ctx, r.Client, target, td.ResourceVersion, next)
 	if client.IgnoreNotFound(err) != nil {
 		return false, fmt.Errorf("write status of TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
 	}
@@ -207,7 +209,7 @@ func (r *Reconciler) writeStatus(
 
 // replaceStatus replaces a status, which costs less than computing a difference. It conflicts unless
 // the object still has that resource version. The response is decoded into target.
-func (r *Reconciler) replaceStatus(ctx context.Context, target client.Object, resourceVersion string, next any) error {
+func replaceStatus(ctx context.Context, c client.Client, target client.Object, resourceVersion string, next any) error {
 	patch, err := json.Marshal([]map[string]any{
 		{"op": "replace", "path": "/metadata/resourceVersion", "value": resourceVersion},
 		{"op": "add", "path": "/status", "value": next},
@@ -215,17 +217,16 @@ func (r *Reconciler) replaceStatus(ctx context.Context, target client.Object, re
 	if err != nil {
 		return err
 	}
-	return r.Client.Status().Patch(ctx, target, client.RawPatch(types.JSONPatchType, patch),
-		client.FieldOwner(FieldOwner))
+	return c.Status().Patch(ctx, target, client.RawPatch(types.JSONPatchType, patch), client.FieldOwner(FieldOwner))
 }
 
 // recordEvents records the Events on obj.
-func (r *Reconciler) recordEvents(obj client.Object, lists ...[]status.Event) {
+func recordEvents(recorder events.EventRecorder, obj client.Object, lists ...[]status.Event) {
 	const longest = 1024 // the API's limit of an Event's note
 	for _, list := range lists {
 		for _, n := range list {
 			n.Message = paste.Kubectl(n.Message, obj.GetName(), paste.Namespace(obj.GetNamespace()))
-			r.Recorder.Eventf(obj, nil, n.Type, n.Reason, n.Action, "%s", clip.Middle(n.Message, longest))
+			recorder.Eventf(obj, nil, n.Type, n.Reason, n.Action, "%s", clip.Middle(n.Message, longest))
 		}
 	}
 }
