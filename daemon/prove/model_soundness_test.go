@@ -10,19 +10,20 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// TestRandomRunsStayWithinWhatWasExplored runs the coordinator from the first boot on, and keeps
+// TestRandomRunsStayWithinWhatWasExploredLong runs the coordinator from the first boot on, and keeps
 // its state from step to step as the daemon does. After each step, one of the explored successors
 // must stand for the new state. So nothing that the exploration leaves out matters.
-func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
+func TestRandomRunsStayWithinWhatWasExploredLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
-	for _, c := range tier.Share(t, 2, []struct {
+	for _, c := range []struct {
 		name, kernel string
 		limits       Limits
 		exact        bool
 	}{
 		{"V35, limits as they are", specs.KernelV35, tiny, true},
 		{"long hold, the default limits cut", specs.KernelLongHold, defaults, false},
-	}) {
+	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			x, err := newExplorer(bundled(t, c.kernel), c.limits, Coordinator{}, false)
@@ -65,11 +66,6 @@ func TestRandomRunsStayWithinWhatWasExplored(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestRandomRunsStayWithinWhatWasExploredLong(t *testing.T) {
-	tier.Long(t)
-	TestRandomRunsStayWithinWhatWasExplored(t)
 }
 
 // walk is a run of the coordinator, with the explored node for its state.

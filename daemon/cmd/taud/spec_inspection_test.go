@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/trace"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -113,13 +114,14 @@ func TestReplayFindsTheFirstTickThatAnEditChanges(t *testing.T) {
 	a.LedgerOptions = ledger.Options{SegmentBytes: 1 << 20}
 	a.Edit = func(c *config.Config) { c.Ledger.SnapshotTicks = 1000 }
 	a.Start()
-	a.Tick(9000)
+	ticks := tier.Size(t, 1600, 10_000)
+	a.Tick(ticks - 500)
 	a.Restart()
 	a.Until("no position", 20, a.Flat)
 	a.Until("a position", 400, a.Holding)
 	stale := a.State().Tick + 1
 	a.Price = pricedUnless(func(tick uint64) bool { return tick == stale })
-	a.Tick(10_000 - int(a.State().Tick))
+	a.Tick(ticks - int(a.State().Tick))
 	a.Stop()
 	backup := filepath.Join(t.TempDir(), "backup")
 	_, err := ledger.Backup(a.Dir, backup, nil)
@@ -129,7 +131,7 @@ func TestReplayFindsTheFirstTickThatAnEditChanges(t *testing.T) {
 	remembers := []string{
 		"\nalways\n", "\nolast : sbf := out file(\"last.out\").\nalways (olast[t] = olast[t-1]') &&\n",
 	}
-	const same = "The edited specs decide as recorded at all 10000 ticks that were compared.\n"
+	same := fmt.Sprintf("The edited specs decide as recorded at all %d ticks that were compared.\n", ticks)
 	first := fmt.Sprintf("The edited specs first decide differently at tick %d, at ", stale)
 	for _, c := range []struct{ name, ledger, specs, want string }{
 		{"no edit", a.Dir, editedKernel(t), same},
@@ -145,6 +147,11 @@ func TestReplayFindsTheFirstTickThatAnEditChanges(t *testing.T) {
 			t.Errorf("%s: expected %q, found %s%s", c.name, c.want, out, stderr)
 		}
 	}
+}
+
+func TestReplayFindsTheFirstTickThatAnEditChangesLong(t *testing.T) {
+	tier.Long(t)
+	TestReplayFindsTheFirstTickThatAnEditChanges(t)
 }
 
 func TestEveryCommandFindsTheKernelOfACopiedFolder(t *testing.T) {

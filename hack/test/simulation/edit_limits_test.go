@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // limitPolicy takes a kill switch and the Unix time. It allows only a tiny stop.
@@ -72,6 +73,9 @@ func TestHolderOnAHostKeepsItsLimitsAfterAnEditInPercent(t *testing.T) {
 		"a policy's tiny stop waits":    typo + "policy=Off restart holds price=1930 sold",
 		"the kill switch acts":          typo + "price=1998 policy=Flatten restart sold",
 	} {
+		if !tier.Runs(t, name == "a revert" || name == "the flag forces it") {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			runPortfolio(t, keying{venue: "binance"}, func(a *portfolioWorld) {
 				a.spec = "strategy: {silentTicks: 2}"
@@ -84,6 +88,11 @@ func TestHolderOnAHostKeepsItsLimitsAfterAnEditInPercent(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestHolderOnAHostKeepsItsLimitsAfterAnEditInPercentLong(t *testing.T) {
+	tier.Long(t)
+	TestHolderOnAHostKeepsItsLimitsAfterAnEditInPercent(t)
 }
 
 func TestLimitInPercentForSeveralMarketsSendsNoOrder(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 const (
@@ -81,6 +82,9 @@ func TestHolderOnAHostGoesBackFromEditedSourcesThatGiveNoPrice(t *testing.T) {
 		"the old strategy is shut down":  {silent, "move edit=typo silence 20s holds"},
 		"a good edit is kept":            {"", "edit=new 5s up=new 30s edit=typo 45s holds down=new 1m sold"},
 	} {
+		if !tier.Runs(t, name == "the stop still sells" || name == "an outage still sells") {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			runPortfolio(t, keying{venue: "binance"}, func(a *portfolioWorld) {
 				e := sourceEditor{a}
@@ -95,6 +99,11 @@ func TestHolderOnAHostGoesBackFromEditedSourcesThatGiveNoPrice(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestHolderOnAHostGoesBackFromEditedSourcesThatGiveNoPriceLong(t *testing.T) {
+	tier.Long(t)
+	TestHolderOnAHostGoesBackFromEditedSourcesThatGiveNoPrice(t)
 }
 
 func TestPodNamesEditedSourcesThatGiveNoPriceAndSellsAsInAnOutage(t *testing.T) {

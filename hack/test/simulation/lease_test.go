@@ -107,6 +107,9 @@ func TestDaemonSellsForAsLongAsItsLeaseLasts(t *testing.T) {
 		"no fall under a slow webhook": {"", webhook, "wait=2m", kept},
 	} {
 		for _, venue := range []string{"kraken", "binance"} {
+			if !tier.Runs(t, venue == "kraken" && c.traits == "") {
+				continue
+			}
 			var got outcome
 			setup := venue + " 5s cluster stop foreign " + c.traits + ": "
 			r := runWith(t, must(parse(setup+"hold want=keep wait=15s")), nil, func(w *world) {
@@ -122,6 +125,11 @@ func TestDaemonSellsForAsLongAsItsLeaseLasts(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestDaemonSellsForAsLongAsItsLeaseLastsLong(t *testing.T) {
+	tier.Long(t)
+	TestDaemonSellsForAsLongAsItsLeaseLasts(t)
 }
 
 // TestOverdueRenewalBlocksBuys holds up only writes, because an unreadable RiskPolicy blocks buys too.

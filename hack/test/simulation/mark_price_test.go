@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // slide calls step with -20 basis points each second, for 100 s.
@@ -98,6 +99,9 @@ func TestMarks(t *testing.T) {
 		},
 	} {
 		for _, venue := range []string{"kraken", "binance"} {
+			if !tier.Runs(t, venue == "binance") {
+				continue
+			}
 			t.Run(c.name+" on "+venue, func(t *testing.T) {
 				const capital = 202 * fixed.One
 				const bound = 8 * fixed.One
@@ -118,4 +122,9 @@ func TestMarks(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestMarksLong(t *testing.T) {
+	tier.Long(t)
+	TestMarks(t)
 }

@@ -346,12 +346,20 @@ func TestFalls(t *testing.T) {
 		{"flat before a rise", "want=flat wait=6s slide=-25/5s", earlySale},
 	} {
 		for _, venue := range []string{"kraken", "binance"} {
+			if !tier.Runs(t, venue == "kraken") {
+				continue
+			}
 			s := must(parse(venue + " 5s stop trailing: hold wait=20s fork " + c.events))
 			if got := compare(t, s, nil); got.failure != nil || got.exception != c.exception {
 				t.Errorf("%s: expected the exception %q, found %+v\n%s", c.name, c.exception, got, s.command())
 			}
 		}
 	}
+}
+
+func TestFallsLong(t *testing.T) {
+	tier.Long(t)
+	TestFalls(t)
 }
 
 // The price has risen by a quarter, to 2,514. The stop is raised to 2,413, and the band lifts its
