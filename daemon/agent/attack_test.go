@@ -18,8 +18,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
-	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/sandboxtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -139,9 +139,7 @@ sys.stdin.readline()
 // One Secret is a link to a folder elsewhere.
 func TestLocalStrategyReachesNeitherCommandsNorKeys(t *testing.T) {
 	python := tier.Program(t, "python3")
-	if err := sandbox.Check(); err != nil {
-		tier.Missing(t, "a sandbox: %v", err)
-	}
+	sandboxtest.Need(t)
 	for unconfined, want := range map[bool]string{
 		true: "release ledger key store signing linked role own", false: "own",
 	} {

@@ -13,17 +13,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
-	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/sandboxtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // setupWithScript returns the setup of an agent whose strategy is a Python script.
 func setupWithScript(t *testing.T, script string) *Setup {
 	t.Helper()
-	if err := sandbox.Check(); err != nil {
-		tier.Missing(t, "a sandbox: %v", err)
-	}
+	sandboxtest.Need(t)
 	dir := folder(t, configtest.Program(tier.Program(t, "python3"), "main.py"))
 	put(t, dir, "main.py", script)
 	put(t, secretOf(dir), "token", "private")

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // backUpWithTar returns a new folder into which the system's tar has unpacked a BackupTar.
@@ -18,7 +20,7 @@ func backUpWithTar(t *testing.T, dir string) string {
 		t.Fatal(err)
 	}
 	out := t.TempDir()
-	unpack := exec.CommandContext(t.Context(), "tar", "-xf", "-", "-C", out)
+	unpack := exec.CommandContext(t.Context(), tier.Program(t, "tar"), "-xf", "-", "-C", out)
 	unpack.Stdin = &archive
 	if said, err := unpack.CombinedOutput(); err != nil || len(said) > 0 {
 		t.Fatalf("tar: %v: %s", err, said)
@@ -205,7 +207,7 @@ func TestBackupTarThatIsCutOffFailsToVerify(t *testing.T) {
 	lastRecord := bytes.LastIndex(archive.Bytes(), []byte(`"seq":`))
 	for size := 0; size < lastRecord; size += 512 {
 		out := t.TempDir()
-		unpack := exec.CommandContext(t.Context(), "tar", "-xf", "-", "-C", out)
+		unpack := exec.CommandContext(t.Context(), tier.Program(t, "tar"), "-xf", "-", "-C", out)
 		unpack.Stdin = bytes.NewReader(archive.Bytes()[:size])
 		_ = unpack.Run() // tar complains, and keeps what it has read
 		if got, err := Verify(out, VerifyOptions{}); err == nil {

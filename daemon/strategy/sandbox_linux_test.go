@@ -20,15 +20,9 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
+	"github.com/taudaemon/taudaemon/hack/test/harness/sandboxtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
-
-func needSandbox(t *testing.T) {
-	t.Helper()
-	if err := sandbox.Check(); err != nil {
-		tier.Missing(t, "a sandbox: %v", err)
-	}
-}
 
 // lastWords runs a program that exits at its first request, and returns why it ended.
 func lastWords(t *testing.T, p strategy.Program) string {
@@ -84,7 +78,7 @@ sys.exit("worked: " + " ".join(worked) + ".")
 
 func TestProgramReachesOnlyItsOwnFiles(t *testing.T) {
 	python := tier.Program(t, "python3")
-	needSandbox(t)
+	sandboxtest.Need(t)
 	for name, c := range map[string]struct {
 		args       []string
 		unconfined bool
@@ -147,7 +141,7 @@ sys.exit("read: " + " ".join(filter(readable, sys.argv[1].split())) + ".")
 
 func TestProgramReadsItsModulesAndWhatItsVariablesName(t *testing.T) {
 	python := tier.Program(t, "python3")
-	needSandbox(t)
+	sandboxtest.Need(t)
 	dir := t.TempDir()
 	files := []string{
 		"lib/util.py", "lib/deep/more.py", "model.csv", "models/a", "keys/named", // allowed
@@ -178,7 +172,7 @@ func TestProgramReadsItsModulesAndWhatItsVariablesName(t *testing.T) {
 }
 
 func TestDeniedWriteNamesTheSandbox(t *testing.T) {
-	needSandbox(t)
+	sandboxtest.Need(t)
 	const hint = "the strategy runs in a sandbox: it can write only to $TMPDIR"
 	for name, c := range map[string]struct {
 		script           string
@@ -293,7 +287,7 @@ sys.exit("worked: " + " ".join(worked) + ".")
 `
 
 func TestProgramHasNoSocketWithoutNetwork(t *testing.T) {
-	needSandbox(t)
+	sandboxtest.Need(t)
 	command := []string{tier.Program(t, "python3"), "-c", opener}
 	for network, want := range map[bool]string{false: "worked: pair.", true: "worked: tcp udp netlink pair."} {
 		found := lastWords(t, strategy.Program{Command: command, Dir: t.TempDir(), Network: network})
@@ -346,7 +340,7 @@ sys.exit("worked: " + " ".join(worked) + ".")
 `
 
 func TestProgramsResourcesAreBounded(t *testing.T) {
-	needSandbox(t)
+	sandboxtest.Need(t)
 	var own unix.Rlimit
 	if err := unix.Getrlimit(unix.RLIMIT_NPROC, &own); err != nil {
 		t.Fatal(err)
@@ -360,7 +354,7 @@ func TestProgramsResourcesAreBounded(t *testing.T) {
 }
 
 func TestProgramIsKilledFirstWhenMemoryRunsOut(t *testing.T) {
-	needSandbox(t)
+	sandboxtest.Need(t)
 	s := strategy.NewExec(strategy.Program{
 		Command: []string{"sh", "-c", `read -r _; echo '{"tick": 1, "want": "keep", "why": "pid '$$'."}'; read -r _`},
 		Dir:     t.TempDir(), Timeout: time.Minute,
@@ -418,7 +412,7 @@ echo 3.99 >.python-version; echo module >"$2/lib/module"
 `
 
 func TestProgramRunsThroughPyenv(t *testing.T) {
-	needSandbox(t)
+	sandboxtest.Need(t)
 	for name, folders := range map[string][2]string{
 		"a clone":                        {"root", "root/versions/3.99"},
 		"a version that is a link":       {"root", "conda"},
@@ -442,7 +436,7 @@ func TestProgramRunsThroughPyenv(t *testing.T) {
 
 func TestProgramGetsAFolderFromTheManifestAndNeverFromTheShell(t *testing.T) {
 	python := tier.Program(t, "/usr/bin/python3")
-	needSandbox(t)
+	sandboxtest.Need(t)
 	const advice = "the shell's PYTHONPATH is ignored; if the strategy needs it, set it in spec.strategy.program.env"
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "mine.py"), []byte("raise SystemExit('imported')"), 0o600); err != nil {

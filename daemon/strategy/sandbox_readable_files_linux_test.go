@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/hack/test/harness/sandboxtest"
 )
 
 // strangerLayout has a stranger's strategy in repo, and the user's files around it. main.sh exits
@@ -32,7 +33,7 @@ venv() { mkdir -p .venv/bin; ln -s "$ROOT/python/bin/python3" .venv/bin/python; 
 `
 
 func TestNoPathOfAnAuthorLeadsOutOfTheFolder(t *testing.T) {
-	needSandbox(t)
+	sandboxtest.Need(t)
 	const sh = "sh main.sh"
 	for name, c := range map[string]struct{ setup, command, env, dir, want string }{
 		"a file":           {command: sh, env: "A=models/a", want: " models/a"},

@@ -14,7 +14,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
-	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
+	"github.com/taudaemon/taudaemon/hack/test/harness/sandboxtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -372,9 +372,7 @@ func TestInitNamesAllThatItCannotHonourLong(t *testing.T) {
 
 func TestInitLoadsAFreqtradeClassInTheSandboxLong(t *testing.T) {
 	tier.Long(t)
-	if err := sandbox.Check(); errors.Is(err, sandbox.ErrUnsupported) {
-		tier.Missing(t, "a sandbox: %v", err)
-	}
+	sandboxtest.Need(t)
 	t.Parallel()
 	source := freqtradeSource(t, `open("config.json")`)
 	put(t, filepath.Dir(source), "config.json", "the keys of the exchange")

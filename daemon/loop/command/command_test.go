@@ -254,9 +254,12 @@ func TestOnlyTheDaemonsUserMayEnter(t *testing.T) {
 	if info, err := os.Stat(in); err != nil || info.Mode().Perm() != 0o700 {
 		t.Fatalf("%v %v", info.Mode(), err)
 	}
-	tier.Root(t) // the rest is about requests from root to another user's daemon
-	if err := errors.Join(os.RemoveAll(in), os.Chown(dir, 65532, 65532)); err != nil {
+	// The rest is about requests from root to another user's daemon.
+	if err := os.RemoveAll(in); err != nil {
 		t.Fatal(err)
+	}
+	if err := os.Chown(dir, 65532, 65532); err != nil {
+		tier.Missing(t, "the right to give a folder to another user: %v", err)
 	}
 	g := give(t, dir, Request{Control: controlcmd.Halt, Argument: "x"})
 	for _, path := range []string{in, g.Path()} {

@@ -19,19 +19,17 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
-	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/daemon/tau/process"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/sandboxtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // doubleOptions returns options with the double as the Tau binary.
 func doubleOptions(t *testing.T) replay.TauOptions {
-	if err := sandbox.Check(); err != nil {
-		t.Skip(err)
-	}
+	sandboxtest.Need(t)
 	binary := filepath.Join(t.TempDir(), "tau")
 	tier.Build(t, binary, "../../../hack/test/harness/faketau")
 	return replay.TauOptions{

@@ -16,15 +16,13 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
-	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+	"github.com/taudaemon/taudaemon/hack/test/harness/sandboxtest"
 )
 
 // system returns the rules for a program of the system. It skips the test without a sandbox.
 func system(t testing.TB) sandbox.Rules {
 	t.Helper()
-	if err := sandbox.Check(); err != nil {
-		tier.Missing(t, "a sandbox: %v", err)
-	}
+	sandboxtest.Need(t)
 	return sandbox.Rules{Read: sandbox.System()}
 }
 

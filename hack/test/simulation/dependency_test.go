@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
-	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
+	"github.com/taudaemon/taudaemon/hack/test/harness/sandboxtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -138,8 +138,8 @@ func (c dependencyCase) run(t *testing.T) []string {
 	if c.onlyInFullTier() {
 		tier.Full(t)
 	}
-	if c.fault.name == tauFault && sandbox.Check() != nil {
-		tier.Missing(t, "Linux with Landlock")
+	if c.fault.name == tauFault {
+		sandboxtest.Need(t)
 	}
 	t.Setenv("GODEBUG", "tlsmlkem=0") // see runTwin
 	t.Setenv("TAU_DOUBLE", "1")

@@ -26,25 +26,28 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // notRun lists commands that no test runs, with the reason. A part of the command is enough.
 var notRun = map[string]string{
-	"make test":        "this test is part of a tier itself",
-	"make demo":        ".ci/run runs it as a tier of its own",
-	"make deploy":      "it needs a registry; hack/test/e2e/deploy runs it",
-	"make undeploy":    "the tests share one operator; hack/test/e2e/deploy runs it",
-	"make chaos":       "it takes a quarter of an hour, and make e2e runs fifteen of its rounds",
-	"make release":     "it builds for four platforms; hack/test/integration/release checks what it makes",
-	"cosign ":          "it needs cosign and a release; hack/test/integration/release verifies with a key",
-	"docker ":          "it needs a container engine and a registry",
-	"kind load ":       "it needs a container engine",
-	"TAUD_TAU_BINARY=": "it needs the Tau binary, which this project may not ship",
-	"theorems.repl":    "it needs the Tau binary; the tests of specs decide the same statements",
-	"--tau-bin":        "it needs the Tau binary; the tests of daemon/loop/replay use its double",
-	"-S error":         "it runs the Tau binary",
-	"# sends orders":   "it needs an exchange, like taud check --venue",
-	"# on that year":   "it needs the files of taud download",
+	"make test":         "this test is part of a tier itself",
+	"make demo":         ".ci/run runs it as a tier of its own",
+	"make deploy":       "it needs a registry; hack/test/e2e/deploy runs it",
+	"make undeploy":     "the tests share one operator; hack/test/e2e/deploy runs it",
+	"make chaos":        "it takes a quarter of an hour, and make e2e runs fifteen of its rounds",
+	"make release":      "it builds for four platforms; hack/test/integration/release checks what it makes",
+	"cosign ":           "it needs cosign and a release; hack/test/integration/release verifies with a key",
+	"make docker-build": "it needs a container engine",
+	"docker ":           "it needs a container engine and a registry",
+	"kind load ":        "it needs a container engine",
+	"TAUD_TAU_BINARY=":  "it needs the Tau binary, which this project may not ship",
+	"theorems.repl":     "it needs the Tau binary; the tests of specs decide the same statements",
+	"--tau-bin":         "it needs the Tau binary; the tests of daemon/loop/replay use its double",
+	"-S error":          "it runs the Tau binary",
+	"# sends orders":    "it needs an exchange, like taud check --venue",
+	"# on that year":    "it needs the files of taud download",
 	"taud check --venue": "it needs exchanges; TestGoingLiveWithAPreflightAtEachStepLong takes the same steps " +
 		"against our fakes",
 	"taud download":           "it needs an exchange; the tests of daemon/market/candle/exchange download from a fake",
@@ -200,7 +203,7 @@ func Repository(t *testing.T, root string) string {
 	list.Dir = root
 	names, err := list.Output()
 	if err != nil {
-		t.Fatalf("expected a git repository: git ls-files: %v", err)
+		tier.Missing(t, "a git repository: git ls-files: %v", err)
 	}
 	repository := filepath.Join(t.TempDir(), "taudaemon")
 	for _, name := range strings.Fields(string(names)) {

@@ -34,6 +34,7 @@ func TestShareGivesEachCaseToOneTier(t *testing.T) {
 
 var (
 	testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\((?:.*\}$|(?s:.*?)^\})`)
+	otherTiers   = regexp.MustCompile(`^hack/(image/|test/integration/|test/e2e/[^/]*$)`)
 	samples      = regexp.MustCompile(`tier\.(Runs|Share|Size)\(t,`)
 )
 
@@ -53,10 +54,13 @@ func TestNamesMatchTheirTiers(t *testing.T) {
 			if strings.HasSuffix(name, "Long") != strings.Contains(test[0], "tier.Long(t)") {
 				t.Errorf("%s: %s must call tier.Long if its name ends in Long, and only then", path, name)
 			}
+			if strings.HasSuffix(name, "Long") && otherTiers.MatchString(path) {
+				t.Errorf("%s: %s would never run, because no tier selects this folder's tests by name", path, name)
+			}
 			if samples.MatchString(test[0]) && !strings.Contains(string(text), "func "+name+"Long(") {
 				t.Errorf("%s: %s runs a sample, so %[2]sLong must run the rest", path, name)
 			}
-			if strings.Contains(test[0], "testing.Short()") && name != "TestMain" {
+			if strings.Contains(test[0], "testing.Short()") {
 				t.Errorf("%s: %s must use tier.Share or tier.Size, and not testing.Short", path, name)
 			}
 		}

@@ -313,7 +313,6 @@ func (c *checks) wait() {
 // mounted mounts a disk. It skips the test where that is not possible.
 func mounted(t *testing.T) (*Disk, string) {
 	t.Helper()
-	tier.Root(t)
 	d := NewDisk()
 	dir := t.TempDir()
 	server, err := MountAt(d, dir)
