@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        tier: ${{ fromJSON(github.event_name == 'schedule' && '["test-full"]' || '["test", "demo", "lint", "test-long", "e2e"]') }}
+        tier: ${{ fromJSON(github.event_name == 'schedule' && '["test-full"]' || '["test test-limited", "demo", "lint", "test-long", "e2e"]') }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
