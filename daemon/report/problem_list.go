@@ -26,11 +26,6 @@ const (
 	outageDelay = 40 * time.Second
 	// symptomDelay outlasts an ordinary exit, and the outageDelay of a cause.
 	symptomDelay = time.Minute
-	// slowResponse is the response time from which an exchange is listed as slow. It lies just below the
-	// timeout of the routine queries, which then begin to fail.
-	slowResponse = 1500 * time.Millisecond
-	// slowOrderDelay replaces outageDelay while an order waits. It outlasts an order with one slow response.
-	slowOrderDelay = 3 * time.Second
 
 	sellNotPermitted = string(reason.SellNotPermitted)
 	orderUnresolved  = string(reason.OrderUnresolved)
@@ -57,10 +52,8 @@ var symptoms = map[string][]string{
 	// The exchange is often a price source, and the source of the candles.
 	v1alpha1.ReasonVenueUnavailable: {
 		v1alpha1.ReasonExitBelowFloor, orderUnresolved, v1alpha1.ReasonExitPending, stalePrices,
-		v1alpha1.ReasonNoCandles, v1alpha1.ReasonVenueSlow,
+		v1alpha1.ReasonNoCandles,
 	},
-	// A sale that keeps failing is still listed, because slowness alone prevents none.
-	v1alpha1.ReasonVenueSlow:      {orderUnresolved},
 	v1alpha1.ReasonExitBelowFloor: {v1alpha1.ReasonExitPending},
 	orderUnresolved:               {v1alpha1.ReasonExitPending},
 }
@@ -185,7 +178,6 @@ func appendExitChecks(all []check, status loop.Status, deps *loop.Dependencies, 
 		{code: sellNotPermitted, detail: deps.Venue.Refusal, needsFix: true},
 		{code: v1alpha1.ReasonMarketDelisted, failed: deps.Venue.Unlisted && status.State.Holds(), delay: outageDelay},
 		{code: v1alpha1.ReasonVenueUnavailable, detail: deps.Venue.Outage, delay: outageDelay},
-		slowCheck(deps.Venue.ResponseTime, exiting || status.State.Open != nil && !status.State.Protected()),
 		floorCheck(status, exiting),
 		{code: orderUnresolved, detail: orZero(out.UnresolvedOrder).LastError, delay: symptomDelay},
 		{code: v1alpha1.ReasonExitPending, failed: exiting, delay: symptomDelay},
@@ -195,18 +187,6 @@ func appendExitChecks(all []check, status loop.Status, deps *loop.Dependencies, 
 		checks[i].endangers = status.State.Position.Qty > 0 || status.State.Open != nil
 	}
 	return append(all, checks...)
-}
-
-// slowCheck takes the exchange's response time, and whether a sale or an order waits for the exchange.
-func slowCheck(response time.Duration, waiting bool) check {
-	c := check{code: v1alpha1.ReasonVenueSlow, delay: outageDelay}
-	if response >= slowResponse {
-		c.detail = "a response takes up to " + response.Round(time.Second).String()
-	}
-	if waiting {
-		c.delay = slowOrderDelay
-	}
-	return c
 }
 
 func floorCheck(status loop.Status, exiting bool) check {

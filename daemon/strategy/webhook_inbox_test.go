@@ -3,7 +3,6 @@ package strategy_test
 import (
 	"bufio"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -389,15 +388,5 @@ func TestRefusalOutlastsARestartUntilAValidSignal(t *testing.T) {
 		}
 		i.Expect(strategy.Next{Tick: 1})
 		push(t, i, "POST", "/"+token, "", run.pushed)
-	}
-}
-
-func TestInboxAcceptsNothingWithoutTheLease(t *testing.T) {
-	i := open(t, filepath.Join(t.TempDir(), "token"))
-	i.Fence = func() error { return errors.New("lease lost") }
-	i.Expect(strategy.Next{Tick: 7, Held: true})
-	status, reply := i.Push([]byte(`{"want": "flat"}`))
-	if queued := i.Take(); status != http.StatusServiceUnavailable || queued != nil {
-		t.Errorf("expected status 503 and an empty queue, found %d, %+v and %+v", status, reply, queued)
 	}
 }

@@ -58,12 +58,12 @@ func (e *Executor) Reconcile(r *replay.Replayer, b *core.Boot) {
 	}
 	e.expectRelease()
 	for _, id := range r.OrderIDs { // each has ended by the last outcome
-		e.strays.noteEnded(id, e.Clock.Boot()-max(e.Clock.Wall().Sub(time.UnixMilli(r.SettledMS)), 0))
+		e.strays.ended[id] = e.Clock.Boot() - max(e.Clock.Wall().Sub(time.UnixMilli(r.SettledMS)), 0)
 	}
 	incomplete := r.Incomplete || r.MayLackOrders(b)
 	buying := r.State.Open != nil && r.State.Open.Side == core.Buy
 	if !r.Stopped || buying || incomplete {
-		s.until = e.Clock.Boot() + e.longestLife(e.fallbackLife()) + venue.MaxSkew
+		s.until = e.Clock.Boot() + e.fallbackLife() + venue.MaxSkew
 		if exit := r.State.Fallback; exit != nil {
 			s.fallback = exit.ID
 		} else if buying {
@@ -115,7 +115,7 @@ func (e *Executor) reconciling() string {
 		since := time.UnixMilli(s.since).UTC().Format("15:04 UTC on 2 Jan")
 		open = append(open, fmt.Sprintf("orders since %s: %s", since, s.why))
 	}
-	if e.strays.waits() {
+	if e.strays.unread() {
 		open = append(open, e.strays.err.Error())
 	}
 	return strings.Join(open, "; ")
@@ -131,8 +131,10 @@ type Reply struct {
 	listed         bool               // the order list was requested, and orders or ordersErr is set
 	orders         []venue.Listed
 	ordersErr      error
-	openOrders     *openOrders // nil if they were not requested
-	adopted        bool        // Apply has adopted an order, which has no status yet
+	openListed     bool // the open orders were requested, and openOrders or openOrdersErr is set
+	openOrders     []venue.OpenOrder
+	openOrdersErr  error
+	adopted        bool // Apply has adopted an order, which has no status yet
 }
 
 // query queries every unresolved order: the open intent, then a fallback exit that may have been
@@ -150,8 +152,9 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 		r.listed = true
 		r.orders, r.ordersErr = e.listOrders(ctx)
 	}
-	if v, lists := e.listsOpenOrders(); lists && e.strays.waits() {
-		r.openOrders = e.readOpenOrders(ctx, v)
+	if v, lists := e.listsOpenOrders(); lists && e.strays.unread() {
+		r.openListed = true
+		r.openOrders, r.openOrdersErr = v.OpenOrders(ctx)
 	}
 	return r
 }
@@ -213,8 +216,8 @@ func (e *Executor) Apply(r *Reply) error {
 	if exit := e.State.Fallback; exit == nil || exit.ID != s.fallback {
 		s.fallback = ""
 	}
-	if r.openOrders != nil {
-		e.noteOpenOrders(r.openOrders)
+	if r.openListed {
+		e.noteOpenOrders(r.openOrders, r.openOrdersErr)
 	}
 	return e.compareOrders(r)
 }
@@ -320,11 +323,13 @@ func (e *Executor) interpretRejection(open *core.Intent, status venue.OrderStatu
 	return status
 }
 
+// maxOrderLife is the longest that an exchange accepts an order after it was sent.
+const maxOrderLife = time.Minute
+
 // noteExpiry converts the open intent's expiry to the monotonic Clock.Boot, so that a later jump of
 // the wall clock does not move it. The time left is capped at an order's longest life, because an
 // earlier process may have set the expiry with a wrong clock.
 func (e *Executor) noteExpiry(open *core.Intent) {
-	e.openSince = e.Clock.Wall().UnixMilli()
 	left := e.Clock.Machine().Until(open.Expires)
 	e.openUntil = e.Clock.Boot() + min(left, max(e.Tick.OrderLife(), maxOrderLife)) + venue.MaxSkew
 }
@@ -420,8 +425,9 @@ func (e *Executor) record(out *core.Outcome, o venue.Order, status venue.OrderSt
 	if len(out.Fills) > 0 {
 		e.account = nil
 	}
-	if _, lists := e.listsOpenOrders(); lists && out.Result.Final() {
-		e.strays.noteOutcome(out, e.Clock.Boot())
+	confirmed := out.Result.Final() && out.Result != core.NotFound && out.Resolution == nil
+	if _, lists := e.listsOpenOrders(); lists && confirmed {
+		e.strays.noteEnded(out.ID, e.Clock.Boot())
 	}
 	if swapped || out.Side == core.Buy && len(out.Fills) > 0 {
 		e.lagUntil = e.Clock.Boot() + venue.ListsLag

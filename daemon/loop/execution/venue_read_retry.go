@@ -2,6 +2,7 @@ package execution
 
 import (
 	"context"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -13,6 +14,8 @@ import (
 
 const (
 	readRetries = 2
+	// retryDelay is the time before each retry. It also delays the tick's exit, so it is short.
+	retryDelay = 100 * time.Millisecond
 )
 
 // readAccount returns the balances for a tick.
@@ -46,8 +49,11 @@ func (e *Executor) readOpen(ctx context.Context) venue.OrderStatus {
 // mayRetry waits for retryDelay, and reports whether another attempt is allowed. A simulated clock
 // does not pause.
 func (e *Executor) mayRetry(ctx context.Context, try int) bool {
-	if try < readRetries {
-		e.Clock.Pause(ctx, retryDelay)
+	if try < readRetries && e.Clock.Within == nil {
+		select {
+		case <-ctx.Done():
+		case <-time.After(retryDelay):
+		}
 	}
 	return try < readRetries && ctx.Err() == nil
 }

@@ -16,6 +16,7 @@ import (
 const (
 	maxRedirects   = 3
 	maxHeaderBytes = 64 << 10
+	connectTimeout = 5 * time.Second
 )
 
 // DialFunc opens a connection, as [net.Dialer.DialContext] does.
@@ -52,7 +53,7 @@ func NewTransport() *Transport {
 		Proxy:                  proxy,
 		DialContext:            dial,
 		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12},
-		TLSHandshakeTimeout:    HandshakeTimeout,
+		TLSHandshakeTimeout:    connectTimeout,
 		MaxResponseHeaderBytes: maxHeaderBytes,
 		MaxIdleConns:           1,
 		IdleConnTimeout:        2 * time.Minute,

@@ -77,9 +77,7 @@ func (d *driver) Refresh(ctx context.Context, why spot.RefreshReason) error {
 		}
 		return nil
 	case spot.BeforeNotFound:
-		if !d.clock.at.IsZero() {
-			_ = d.readClock(ctx)
-		} else if err := d.fetchClock(ctx); err != nil { // Without any reading, the order would block every sale.
+		if err := d.readClock(ctx); d.clock.at.IsZero() {
 			return err
 		}
 	case spot.AfterRejection:
@@ -115,22 +113,16 @@ func (d *driver) learnPair(ctx context.Context) error {
 	err := d.fetchPair(ctx)
 	if err != nil {
 		f, failed := errors.AsType[*failure](err)
-		d.client.access.NoteNoMarket(&spot.Error{
-			Text: err.Error(), Unlisted: failed && f.unlisted, TimedOut: failed && f.timedOut,
-		})
+		d.client.access.NoteNoMarket(&spot.Error{Text: err.Error(), Unlisted: failed && f.unlisted})
 	}
 	return err
 }
 
 // refreshPair refetches the pair's description if it is old, or if the pair is not online. It uses
-// a short timeout, because the cached description is still usable. But a sale that waits for the market to
-// open must learn of that at a slow exchange too.
+// a short timeout, because the cached description is still usable.
 func (d *driver) refreshPair(ctx context.Context) {
 	restricted := d.pair.Status != online && !d.within(d.pairAt, balanceAge)
-	switch {
-	case restricted && d.rejectsSells() != "" && venue.SeriesOf(ctx) != nil:
-		_ = d.fetchPair(ctx)
-	case restricted || d.due(d.pairAt, pairAge):
+	if restricted || d.due(d.pairAt, pairAge) {
 		ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
 		defer cancel()
 		_ = d.fetchPair(ctx)

@@ -41,9 +41,8 @@ type client struct {
 	key        *Key
 	pair       string
 	need       need
-	acceptedAt time.Time // of the last signed call that succeeded
-	lackedRoom bool      // whether the last read failed for that
-	body       []byte    // of the last response
+	lackedRoom bool   // whether the last read failed for that
+	body       []byte // of the last response
 }
 
 func newClient(url string, keyFile, secretFile credential.File, machine venue.Clock) (*client, error) {
@@ -88,15 +87,10 @@ func (c *client) public(ctx context.Context, method string, query url.Values, in
 func (c *client) call(ctx context.Context, keep reserve, method string, form url.Values, into any) *failure {
 	for first := true; ; first = false {
 		switch f := c.signed(ctx, keep, method, form, into); {
-		case f == nil:
-			c.acceptedAt = c.now()
-			return nil
-		case !f.staleNonce:
+		case f == nil || !f.staleNonce:
 			return f
 		case method == "AddOrder" && !form.Has("validate"):
 			_ = c.call(ctx, keep, "BalanceEx", nil, new(balances))
-			return f
-		case !first && c.mayBeOvertaken():
 			return f
 		case !first && !c.nonces.raise(): // No higher nonce is left, so waiting does not help.
 			f.text += " (another program has used this API key; create a new key for the agent alone)"
@@ -192,7 +186,7 @@ func (c *client) send(request *http.Request, form string, into any) *failure {
 		return f
 	}
 	if err != nil {
-		return &failure{sent: reply.Sent, timedOut: errors.Is(err, httpx.ErrTimeout), text: err.Error()}
+		return &failure{sent: reply.Sent, text: err.Error()}
 	}
 	c.body = reply.Body
 	return decode(reply.Body, into)

@@ -32,14 +32,23 @@ import (
 const MarketsPerKey = 5
 
 const (
+	// readTurn and orderTurn limit how long a request has the key to itself. Orders get longer,
+	// because one overtaken by a higher nonce is rejected and never retried.
+	readTurn  = time.Second
+	orderTurn = 2 * time.Second
+	// freshAge is the maximum age of a cached response for an exit, and flatAge for a preflight.
+	freshAge = time.Second
+	flatAge  = 2 * time.Minute
 	// routineReserve is the number of spare calls below which routine reads accept older cached
 	// responses.
 	routineReserve reserve = 11
 	// longestAwait bounds a flat agent's wait for the rate limit, so that the agent does not look
 	// hung.
 	longestAwait = 20 * time.Second
-	claimTime    = 5 * time.Second
-	roomPoll     = 100 * time.Millisecond
+	// outagePause is longer than counterDecay, so that the counter falls during an outage.
+	outagePause = 2 * counterDecay
+	claimTime   = 5 * time.Second
+	roomPoll    = 100 * time.Millisecond
 )
 
 // need is how much a read's caller depends on a recent response.
@@ -159,12 +168,6 @@ func (c *client) claimRoom(from need) { c.withKey(func(k *Key) { k.claimedAt[fro
 func (c *client) givesWay() (claimed bool) {
 	c.withKey(func(k *Key) { claimed = venue.Within(c.now(), k.claimedAt[c.need], claimTime) })
 	return claimed
-}
-
-// mayBeOvertaken reports whether another market can explain a rejected nonce. Slow requests outlast
-// their turns, so they may arrive in another order than that of their nonces.
-func (c *client) mayBeOvertaken() bool {
-	return c.shared() && c.http.Latency().Slow && venue.Within(c.now(), c.acceptedAt, overtakenAge)
 }
 
 // inOutage reports whether rule 8 holds reads back.

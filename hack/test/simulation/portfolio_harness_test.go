@@ -85,8 +85,6 @@ func (k keying) secret(coin string) string {
 type portfolioWorld struct {
 	// detour is added to each round trip.
 	detour time.Duration
-	// exchangeDelay holds up each request on its way to the exchange, in nanoseconds.
-	exchangeDelay atomic.Int64
 	// rotated replaces the servers' certificate, and ends the connections that have the old one.
 	rotated atomic.Pointer[tls.Certificate]
 
@@ -376,7 +374,6 @@ func (a *portfolioWorld) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 		}
 		fmt.Fprintf(rw, `{"tick": %d, "want": %q}`, request.Tick, want)
 	default:
-		time.Sleep(time.Duration(a.exchangeDelay.Load()))
 		a.serveExchange(rw, r, body)
 	}
 }

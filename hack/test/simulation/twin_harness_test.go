@@ -433,12 +433,8 @@ func (w *twin) call(method, url, body string) ([]byte, error) {
 			return nil, syscall.ECONNREFUSED
 		}
 		client, server := net.Pipe()
-		select {
-		case l.(*listener).accepted <- server:
-			return client, nil
-		default: // The backlog is full, as while the daemon waits for its Lease.
-			return nil, syscall.ECONNREFUSED
-		}
+		l.(*listener).accepted <- server
+		return client, nil
 	}
 	client := http.Client{Timeout: time.Second / 2, Transport: &http.Transport{DialContext: dial}}
 	defer client.CloseIdleConnections()
