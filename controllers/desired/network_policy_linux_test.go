@@ -115,7 +115,8 @@ func enforce(t *testing.T, built any, pod string, peers []string, links []link) 
 	}
 	network := func(of string) string { return fmt.Sprintf("td%d-%s", os.Getpid(), of) }
 	make := func(of string) {
-		if out, err := exec.CommandContext(t.Context(), "ip", "netns", "add", network(of)).CombinedOutput(); err != nil {
+		add := exec.CommandContext(t.Context(), "ip", "netns", "add", network(of))
+		if out, err := add.CombinedOutput(); err != nil {
 			tier.Missing(t, "the right to create a network namespace: %v: %s", err, out)
 		}
 		t.Cleanup(func() { _ = exec.Command("ip", "netns", "delete", network(of)).Run() })

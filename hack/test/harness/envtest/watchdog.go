@@ -1,6 +1,7 @@
 package envtest
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -39,7 +40,7 @@ func startWatchdog(c *envtest.ControlPlane) (*watchdog, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &watchdog{process: exec.Command("sh", "-c", watchdogScript, dir)}
+	w := &watchdog{process: exec.CommandContext(context.Background(), "sh", "-c", watchdogScript, dir)}
 	w.process.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if w.lifeline, err = w.process.StdinPipe(); err != nil {
 		return nil, err
