@@ -80,6 +80,9 @@ type Inbox struct {
 	refusalMu sync.Mutex
 	refused   bool
 
+	// closed is written with senderMu and refusalMu, so either lock is enough to read it.
+	closed bool
+
 	mu       sync.Mutex
 	waiting  []arrived // oldest first
 	next     Next
@@ -176,8 +179,16 @@ func newInbox(
 // Listener returns the inbox's listener.
 func (i *Inbox) Listener() *httpx.Listener { return i.listener }
 
-// Close releases the address without waiting for requests in flight.
-func (i *Inbox) Close() error { return i.release() }
+// Close releases the address. It waits only for a write to the state folder. Requests that are still in
+// flight write nothing afterwards, because the folder may belong to the next daemon by then.
+func (i *Inbox) Close() error {
+	i.senderMu.Lock()
+	i.refusalMu.Lock()
+	i.closed = true
+	i.refusalMu.Unlock()
+	i.senderMu.Unlock()
+	return i.release()
+}
 
 // Expect announces the next tick. Call it at the end of every tick.
 func (i *Inbox) Expect(next Next) {
@@ -395,6 +406,8 @@ func (i *Inbox) take(p core.Proposal) (status int, _ Reply) {
 	response := Reply{Tick: i.next.Tick, ID: p.ID, Warning: p.Ignored}
 	leaves := i.fold().Want == core.Flat || len(i.waiting) >= core.MaxPushed
 	switch {
+	case i.closed:
+		return http.StatusServiceUnavailable, Reply{Error: "this daemon is stopping. Send the signal again"}
 	case slices.Contains(i.next.Seen, core.ProposalDigest(p.ID)) ||
 		slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.ID == p.ID }):
 		response.Message = "ignored, because this is a duplicate id"

@@ -390,3 +390,20 @@ func TestRefusalOutlastsARestartUntilAValidSignal(t *testing.T) {
 		push(t, i, "POST", "/"+token, "", run.pushed)
 	}
 }
+
+func TestClosedInboxWritesNothing(t *testing.T) {
+	i, file := inbox(t, strategy.Next{Tick: 1})
+	if err := i.Close(); err != nil {
+		t.Fatal(err)
+	}
+	for body, want := range map[string]int{"want=flat": 503, "want=": 400} {
+		response := httptest.NewRecorder()
+		i.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), "POST", "/"+token, strings.NewReader(body)))
+		if response.Code != want {
+			t.Errorf("%s: got status %d, want %d", body, response.Code, want)
+		}
+	}
+	if files, err := os.ReadDir(filepath.Dir(file)); len(files) != 1 {
+		t.Errorf("the state folder has %v (%v), want only the token", files, err)
+	}
+}

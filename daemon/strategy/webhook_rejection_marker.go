@@ -19,6 +19,9 @@ const refusalFile = "pushed-refusal.txt"
 func (i *Inbox) noteSignal(refusal string) {
 	i.refusalMu.Lock()
 	defer i.refusalMu.Unlock()
+	if i.closed {
+		return
+	}
 	if i.OnSignal != nil {
 		i.OnSignal(refusal)
 	}
