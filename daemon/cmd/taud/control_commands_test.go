@@ -17,7 +17,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config/proof"
 	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
 // taudArgs is the environment variable that makes this test binary taud, with these arguments,
@@ -25,6 +27,7 @@ import (
 const taudArgs = "TAUD_TEST_ARGS"
 
 func TestMain(m *testing.M) {
+	httpx.Dial = port.DialLocal
 	if os.Getenv(proof.EnvRequest) != "" { // a daemon has started its prover
 		os.Exit(execute(os.Args[1:], os.Stdout, os.Stderr))
 	}

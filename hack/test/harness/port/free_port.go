@@ -1,4 +1,5 @@
-// Package port finds a TCP port for a program that opens its listener itself.
+// Package port finds a TCP port for a program that opens its listener itself, and keeps tests on
+// this machine's network.
 package port
 
 import (
