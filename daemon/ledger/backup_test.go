@@ -32,6 +32,7 @@ func backUpWithTar(t *testing.T, dir string) string {
 }
 
 func TestBackupOfARunningLedgerIsWholeAndARestoreIsAnotherLineage(t *testing.T) {
+	tier.Program(t, "tar") // A later skip would leave the writer running.
 	dir := t.TempDir()
 	l, _ := open(t, dir, Options{SegmentBytes: 10_000})
 	fill(t, l, 40)
