@@ -24,7 +24,7 @@ func pushedHourly(t *testing.T, f func(r *agenttest.Agent, push func(body string
 		r.Time = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(time.UnixMilli(0)) }}
 		r.UseMarket(paper.Config{})
 		openInbox(r)
-		r.Must(r.Inbox.Close()) // an open socket would stop virtual time
+		r.Must(r.Inbox.Listener().Close()) // an open socket would stop virtual time
 		r.Start()
 		stop := runInBackground(r)
 		time.Sleep(30 * time.Minute)
