@@ -9,9 +9,9 @@ import (
 )
 
 // A request waits for up to mountWait for an agent that is starting, as it would in the backlog of
-// the agent's own port.
+// the agent's own port. It must still have time to be read afterwards.
 const (
-	mountWait = 5 * time.Second
+	mountWait = ReadTime - time.Second
 	mountPoll = 20 * time.Millisecond
 )
 

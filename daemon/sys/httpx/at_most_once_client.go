@@ -10,15 +10,12 @@ import (
 	"net/http/httptrace"
 	"sync/atomic"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
-const (
-	// orderIdleTimeout is how long an exchange's idle connection may be reused. If the exchange
-	// closed it during a submission, the order's status would be unknown.
-	orderIdleTimeout = 15 * time.Second
-	// orderTimeout is for a request whose context has no earlier deadline.
-	orderTimeout = 30 * time.Second
-)
+// ErrTimeout is the error of a request that was given up before its response had arrived.
+var ErrTimeout = errors.New("the request timed out")
 
 // Once sends requests that must reach their server at most once, such as orders. It never repeats
 // a request, and follows no redirect. Create one with NewOnce.
@@ -26,6 +23,7 @@ type Once struct {
 	transport *Transport
 	limit     int64
 	standby   standby
+	latency   latencyLog
 }
 
 // NewOnce returns a Once with a connection of its own, which reads at most limit bytes of a body.
@@ -59,7 +57,50 @@ type Reply struct {
 
 // Send sends a request for JSON. The error is why Reply.Body is missing or incomplete. It quotes
 // neither the URL nor the server.
-func (o *Once) Send(r *http.Request) (Reply, error) {
+//
+// Send returns when the request's context ends. If the request is slow and was written already, its
+// response is still awaited in the background, and then dropped. Only that can tell a slow server
+// from a dead one, and it saves the next request a slow handshake.
+func (o *Once) Send(r *http.Request) (_ Reply, err error) {
+	caller, end := Begin(r.Context())
+	defer func() { end(err == nil) }()
+	if caller.Err() != nil {
+		return Reply{}, ErrTimeout
+	}
+	type result struct {
+		reply Reply
+		err   error
+	}
+	var written atomic.Bool
+	ctx, abort := context.WithTimeout(context.WithoutCancel(caller), LongestRequest)
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		WroteRequest: func(info httptrace.WroteRequestInfo) { written.Store(info.Err == nil) },
+	})
+	begun := time.Now()
+	defer o.latency.noteWait(begun)
+	pending := task.Async(func() result {
+		defer abort()
+		reply, err := o.sendOnBestConnection(r.WithContext(ctx))
+		if err == nil && reply.Status < http.StatusInternalServerError {
+			o.latency.noteResponse(begun)
+		}
+		return result{reply, err}
+	})
+	select {
+	case <-pending.Done():
+	case <-caller.Done():
+		if written.Load() && time.Since(begun) >= slowRequest {
+			o.standby.used(false)
+			return Reply{Sent: true}, ErrTimeout
+		}
+		abort()
+	}
+	done := pending.Wait()
+	return done.reply, done.err
+}
+
+// sendOnBestConnection prefers the connection that Warm has opened.
+func (o *Once) sendOnBestConnection(r *http.Request) (Reply, error) {
 	conn := o.standby.take()
 	if conn == nil {
 		reply, err := o.send(o.transport, r)
@@ -79,13 +120,9 @@ func (o *Once) Send(r *http.Request) (Reply, error) {
 	return reply, nil
 }
 
-func (o *Once) send(via http.RoundTripper, r *http.Request) (_ Reply, err error) {
+func (o *Once) send(via http.RoundTripper, r *http.Request) (Reply, error) {
 	var connected atomic.Bool
-	ctx, end := Begin(r.Context())
-	defer func() { end(err == nil) }()
-	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
-	defer cancel()
-	r = r.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+	r = r.WithContext(httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) { connected.Store(true) },
 	}))
 	r.Header.Set("Accept", "application/json")
@@ -110,7 +147,7 @@ func (o *Once) send(via http.RoundTripper, r *http.Request) (_ Reply, err error)
 func readable(err error) error {
 	err = Cause(err)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return errors.New("the request timed out")
+		return ErrTimeout
 	}
 	return err
 }

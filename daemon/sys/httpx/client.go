@@ -16,7 +16,6 @@ import (
 const (
 	maxRedirects   = 3
 	maxHeaderBytes = 64 << 10
-	connectTimeout = 5 * time.Second
 )
 
 // DialFunc opens a connection, as [net.Dialer.DialContext] does.
@@ -53,7 +52,7 @@ func NewTransport() *Transport {
 		Proxy:                  proxy,
 		DialContext:            dial,
 		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12},
-		TLSHandshakeTimeout:    connectTimeout,
+		TLSHandshakeTimeout:    HandshakeTimeout,
 		MaxResponseHeaderBytes: maxHeaderBytes,
 		MaxIdleConns:           1,
 		IdleConnTimeout:        2 * time.Minute,

@@ -14,13 +14,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
-// warmEvery is how often Once.Warm must be called to keep a connection open.
-const warmEvery = 5 * time.Second
-
-// renewAge is the idle time after which Warm replaces a connection. It leaves a second for the
-// handshake before the old one expires.
-const renewAge = orderIdleTimeout - warmEvery - time.Second
-
 // standby is a connection that was opened before it was needed. Like one of the transport's, it is
 // closed after orderIdleTimeout without a request.
 type standby struct {
@@ -41,7 +34,7 @@ func (o *Once) Warm(server string) {
 	// A failure here is harmless: the next request opens its own connection, and reports any error.
 	report := func(p *task.PanicError) { fmt.Fprintf(os.Stderr, "%v\n%s", p, p.Stack) }
 	task.Go(report, func() {
-		ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
+		ctx, cancel := context.WithTimeout(context.Background(), connectTimeout+HandshakeTimeout)
 		defer cancel()
 		address := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
 		conn, err := o.transport.current().NewClientConn(ctx, u.Scheme, address)

@@ -12,13 +12,15 @@ import (
 	"time"
 )
 
-// farServer takes 100 ms to connect, and responds at once.
+// farServer takes 100 ms to connect.
 type farServer struct {
 	mu                    sync.Mutex
 	conns                 []net.Conn
 	dials, open, requests int
 	// header is added to each response.
 	header string
+	// delay holds up each response.
+	delay time.Duration
 }
 
 func (s *farServer) locked(f func()) {
@@ -42,6 +44,7 @@ func (s *farServer) dial(context.Context, string, string) (net.Conn, error) {
 				return
 			}
 			s.locked(func() { s.requests++ })
+			time.Sleep(s.delay)
 			_, _ = io.WriteString(server, "HTTP/1.1 200 OK\r\n"+s.header+"Content-Length: 2\r\n\r\n{}")
 		}
 	}()

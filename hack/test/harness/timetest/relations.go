@@ -1,0 +1,16 @@
+// Package timetest checks the relations between the times of a package, such as an order's life and the
+// timeout of its request.
+package timetest
+
+import (
+	"testing"
+	"time"
+)
+
+// Below fails the test unless short is less than long. why says what depends on that.
+func Below(t testing.TB, why string, short, long time.Duration) {
+	t.Helper()
+	if short >= long {
+		t.Errorf("%s: expected %v to be less than %v", why, short, long)
+	}
+}
