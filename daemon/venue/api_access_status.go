@@ -1,6 +1,9 @@
 package venue
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // Access describes how an exchange has responded to the latest requests. The zero value means that
 // nothing is known to be wrong. The texts may quote the exchange, and contain no credentials.
@@ -10,6 +13,8 @@ type Access struct {
 	Refusal string
 	// Outage is why the exchange does not serve requests, or why the market is closed.
 	Outage string
+	// ResponseTime is httpx.Latency.Response. While it is above 0, a request that times out is no Outage.
+	ResponseTime time.Duration
 	// Unlisted is true if the exchange does not know the market, and Restricted if it does not serve
 	// the country of this IP address. Each is the cause of the Refusal or the Outage.
 	Unlisted, Restricted bool

@@ -15,21 +15,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/spot"
 )
 
 const (
-	// fresh is how long balances and the clock's offset are used. Reading both costs 21 of the
-	// exchange's 6000 request weight a minute.
-	fresh = time.Second
-	// preparedAge is how long the data read before cancelling a stop stays valid for the next sell.
-	preparedAge = 10 * time.Second
 	// swapWeight is the request weight that a swap needs: 30 up to the cancel, and the rest for the
 	// next order, and for a new stop if that sell does not fill.
 	swapWeight = 100
-	// stopQueryPause is how often the loop queries a working stop between ticks.
-	stopQueryPause = 10 * time.Second
 )
 
 // driver implements spot.Driver. It is unexported, so that no caller can bypass the spending limits
@@ -48,6 +42,7 @@ type driver struct {
 	accountID   string              // "" until the balances were read
 	earn        fixed.Value         // the base asset's balance in Simple Earn
 	average     fixed.Value         // what the percent filters refer to; 0 if it is unknown or not needed
+	slowAverage fixed.Value         // the same, read after a slow exchange has rejected a sell; otherwise 0
 	preparedAt  time.Time           // of the reads before a swap; zero once an order has followed
 	pausedAt    time.Time           // of the last refusal for a pause: see trading_pause.go
 	priced      pricedOrder
@@ -85,6 +80,9 @@ func RequestsPerMinute(interval time.Duration, exchangeStop bool) float64 {
 
 // Warm implements venue.Warmer.
 func (d *driver) Warm() { d.next.Warm(d.config.URL) }
+
+// Latency implements venue.LatencyReporter.
+func (d *driver) Latency() httpx.Latency { return d.next.Latency() }
 
 // Name implements spot.Driver.
 func (*driver) Name() string { return "binance" }

@@ -52,6 +52,7 @@ func (d *driver) Place(ctx context.Context, t spot.Terms) (*spot.OrderReport, *s
 		return nil, d.explain(ctx, t, err)
 	}
 	d.priced = pricedOrder{}
+	d.slowAverage = 0
 	return d.ours(&sdk.Order{
 		OrderID:                  placed.OrderID,
 		ClientOrderID:            placed.ClientOrderID,
@@ -73,8 +74,12 @@ func (d *driver) explain(ctx context.Context, t spot.Terms, err error) *spot.Err
 	if e.Kind == spot.NoFunds && d.earn > 0 {
 		e.Text += fmt.Sprintf(" Simple Earn holds %s as LD%s: redeem it", d.earn, d.base)
 	}
-	if d.average == 0 && strings.Contains(e.Text, "PERCENT_PRICE") { // the limit was not raised to the band
+	guessed := d.average == 0 || d.average == d.slowAverage
+	if guessed && strings.Contains(e.Text, "PERCENT_PRICE") { // the limit was not raised to the band
 		e.Kind = spot.TryLater
+		if d.Latency().Response > 0 { // The optional read before the next sell would time out again.
+			d.slowAverage = d.readAverage(ctx)
+		}
 	} else if t.Trigger > 0 && hasCode(err, codeOrderRejected) {
 		if bid, err := d.bid(ctx, d.config.Pair); err == nil && bid <= t.Trigger {
 			e.Kind = spot.WouldTrigger
@@ -105,7 +110,11 @@ func (d *driver) CancelOrder(ctx context.Context, id string) (*spot.OrderReport,
 
 // refresh makes the reads that an order needs, unless a swap has just made them.
 func (d *driver) refresh(ctx context.Context, side core.Side) error {
-	prepared := side == core.Sell && d.symbol.status != "" && d.within(d.preparedAt, preparedAge)
+	maxAge := preparedAge
+	if d.Latency().Slow {
+		maxAge = slowPreparedAge
+	}
+	prepared := side == core.Sell && d.symbol.status != "" && d.within(d.preparedAt, maxAge)
 	d.preparedAt = time.Time{}
 	if prepared {
 		return nil
@@ -116,12 +125,21 @@ func (d *driver) refresh(ctx context.Context, side core.Side) error {
 	if side == core.Sell {
 		ctx, cancel := withOptionalTimeout(ctx)
 		defer cancel()
-		d.average = d.readAverage(ctx)
+		d.updateAverage(ctx)
 	}
 	if !d.within(d.syncedAt, fresh) {
 		_, _ = d.sync(ctx) // otherwise the last offset applies
 	}
 	return nil
+}
+
+// updateAverage reads the average price for the next sell.
+func (d *driver) updateAverage(ctx context.Context) {
+	if d.average = d.readAverage(ctx); d.average > 0 {
+		d.slowAverage = 0
+		return
+	}
+	d.average = d.slowAverage
 }
 
 // readAverage returns the price that the percent filters refer to, or 0 if it is unknown or not

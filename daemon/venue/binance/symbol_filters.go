@@ -149,12 +149,17 @@ func (d *driver) Refresh(ctx context.Context, why spot.RefreshReason) error {
 		d.syncedAt = time.Time{}
 		return d.readSymbol(ctx)
 	case spot.BeforeSwap:
+		if d.symbol.status == "" && d.Latency().Slow { // The optional read below would time out.
+			if err := d.learn(ctx); err != nil {
+				return err
+			}
+		}
 		ctx, cancel := withOptionalTimeout(ctx)
 		defer cancel()
 		if err := d.fetchSymbol(ctx); err != nil && d.symbol.status == "" { // it has the exchange's time too
 			return fmt.Errorf("symbol %s: %w", d.config.Pair, err)
 		}
-		d.average = d.readAverage(ctx)
+		d.updateAverage(ctx)
 		d.preparedAt = d.now()
 	}
 	return nil
@@ -173,16 +178,20 @@ func (d *driver) learn(ctx context.Context) error {
 }
 
 // readSymbol fetches the symbol's description. If one is cached, it uses a short timeout, and none
-// of the request weight reserved for exits.
+// of the request weight reserved for exits. But a sale that waits for the market to open must learn of that
+// at a slow exchange too.
 func (d *driver) readSymbol(ctx context.Context) error {
-	if d.symbol.status != "" {
-		if err := d.checkExitReserve(); err != nil {
-			return err
-		}
-		var cancel context.CancelFunc
-		ctx, cancel = withOptionalTimeout(ctx)
-		defer cancel()
+	if d.symbol.status == "" {
+		return d.fetchSymbol(ctx)
 	}
+	if err := d.checkExitReserve(); err != nil {
+		return err
+	}
+	if d.symbol.closed() != "" && venue.SeriesOf(ctx) != nil && d.Latency().Response > 0 {
+		return d.fetchSymbol(ctx)
+	}
+	ctx, cancel := withOptionalTimeout(ctx)
+	defer cancel()
 	return d.fetchSymbol(ctx)
 }
 

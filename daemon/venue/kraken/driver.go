@@ -10,30 +10,12 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/spot"
 )
 
 const (
-	// balanceAge is how long balances are cached, unless an order was submitted. The exchange's
-	// lowest tier may read them every 3 s.
-	balanceAge = 4 * time.Second
-	// oldestBalances is how long balances are cached while the rate limit is nearly used up.
-	oldestBalances = 30 * time.Second
-	// limitedPause is how long queries are suspended after a rate-limit error. Orders are not
-	// delayed.
-	limitedPause = 10 * time.Second
-	// longestPause is the longest pause that a throttling error may name. A later end is ignored.
-	longestPause = 5 * time.Minute
-	// optionalTimeout bounds a request that an exit can do without.
-	optionalTimeout = 2 * time.Second
-	// minLead and maxLead bound an order's deadline from now. The exchange accepts 2 to 60 s;
-	// the margin covers network latency, and the rounding to whole seconds.
-	minLead = 3500 * time.Millisecond
-	maxLead = 55 * time.Second
-	// stopAge is how long a resting stop's status and the balances are cached. It is twice
-	// balanceAge, so that a stop does not raise the call rate.
-	stopAge = 2 * balanceAge
 	// standardRate is the taker fee of the lowest tier, 80 bps.
 	standardRate = fixed.One / 125
 )
@@ -92,6 +74,9 @@ func New(c config.ExchangeVenue, clock venue.Clock) (*Venue, error) {
 
 // Warm implements venue.Warmer.
 func (d *driver) Warm() { d.client.http.Warm(d.config.URL) }
+
+// Latency implements venue.LatencyReporter.
+func (d *driver) Latency() httpx.Latency { return d.client.http.Latency() }
 
 // Name implements spot.Driver.
 func (*driver) Name() string { return "kraken" }

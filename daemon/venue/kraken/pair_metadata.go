@@ -77,7 +77,9 @@ func (d *driver) Refresh(ctx context.Context, why spot.RefreshReason) error {
 		}
 		return nil
 	case spot.BeforeNotFound:
-		if err := d.readClock(ctx); d.clock.at.IsZero() {
+		if !d.clock.at.IsZero() {
+			_ = d.readClock(ctx)
+		} else if err := d.fetchClock(ctx); err != nil { // Without any reading, the order would block every sale.
 			return err
 		}
 	case spot.AfterRejection:
@@ -113,16 +115,22 @@ func (d *driver) learnPair(ctx context.Context) error {
 	err := d.fetchPair(ctx)
 	if err != nil {
 		f, failed := errors.AsType[*failure](err)
-		d.client.access.NoteNoMarket(&spot.Error{Text: err.Error(), Unlisted: failed && f.unlisted})
+		d.client.access.NoteNoMarket(&spot.Error{
+			Text: err.Error(), Unlisted: failed && f.unlisted, TimedOut: failed && f.timedOut,
+		})
 	}
 	return err
 }
 
 // refreshPair refetches the pair's description if it is old, or if the pair is not online. It uses
-// a short timeout, because the cached description is still usable.
+// a short timeout, because the cached description is still usable. But a sale that waits for the market to
+// open must learn of that at a slow exchange too.
 func (d *driver) refreshPair(ctx context.Context) {
 	restricted := d.pair.Status != online && !d.within(d.pairAt, balanceAge)
-	if restricted || d.due(d.pairAt, pairAge) {
+	switch {
+	case restricted && d.rejectsSells() != "" && venue.SeriesOf(ctx) != nil:
+		_ = d.fetchPair(ctx)
+	case restricted || d.due(d.pairAt, pairAge):
 		ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
 		defer cancel()
 		_ = d.fetchPair(ctx)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/spot"
 )
@@ -186,6 +187,9 @@ func (d *driver) Find(ctx context.Context, l spot.Lookup) (*spot.OrderReport, *s
 		}
 		if d.client.lackedRoom { // a search would cost more
 			return nil, waiting(errNoRoom)
+		}
+		if ctx.Err() != nil { // A slow response is no sign that only a search can find the order.
+			return nil, &spot.Error{Text: httpx.ErrTimeout.Error(), TimedOut: true}
 		}
 		if d.missed.txid != l.Ref {
 			d.missed = missedOrder{l.Ref, d.client.now()}

@@ -41,8 +41,9 @@ type client struct {
 	key        *Key
 	pair       string
 	need       need
-	lackedRoom bool   // whether the last read failed for that
-	body       []byte // of the last response
+	acceptedAt time.Time // of the last signed call that succeeded
+	lackedRoom bool      // whether the last read failed for that
+	body       []byte    // of the last response
 }
 
 func newClient(url string, keyFile, secretFile credential.File, machine venue.Clock) (*client, error) {
@@ -87,9 +88,15 @@ func (c *client) public(ctx context.Context, method string, query url.Values, in
 func (c *client) call(ctx context.Context, keep reserve, method string, form url.Values, into any) *failure {
 	for first := true; ; first = false {
 		switch f := c.signed(ctx, keep, method, form, into); {
-		case f == nil || !f.staleNonce:
+		case f == nil:
+			c.acceptedAt = c.now()
+			return nil
+		case !f.staleNonce:
 			return f
-		case method == "AddOrder" && !form.Has("validate"):
+		case c.mayBeOvertaken(): // A repetition needs a new turn, or it could overtake an order itself.
+			f.overtaken = true
+			return f
+		case isOrder(method, form):
 			_ = c.call(ctx, keep, "BalanceEx", nil, new(balances))
 			return f
 		case !first && !c.nonces.raise(): // No higher nonce is left, so waiting does not help.
@@ -98,6 +105,11 @@ func (c *client) call(ctx context.Context, keep reserve, method string, form url
 			return f
 		}
 	}
+}
+
+// isOrder reports whether a call places an order.
+func isOrder(method string, form url.Values) bool {
+	return method == "AddOrder" && !form.Has("validate")
 }
 
 // allows reports whether the rate limit has room for calls of that cost: see rate_limit.go.
@@ -186,7 +198,7 @@ func (c *client) send(request *http.Request, form string, into any) *failure {
 		return f
 	}
 	if err != nil {
-		return &failure{sent: reply.Sent, text: err.Error()}
+		return &failure{sent: reply.Sent, timedOut: errors.Is(err, httpx.ErrTimeout), text: err.Error()}
 	}
 	c.body = reply.Body
 	return decode(reply.Body, into)

@@ -41,10 +41,15 @@ func (d *driver) ServerTime() time.Time {
 	return d.clock.server.Add(d.client.now().Sub(d.clock.at))
 }
 
-// readClock reads the exchange's time, which has whole seconds.
+// readClock is fetchClock with a short timeout, for a caller that can do without the clock.
 func (d *driver) readClock(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
 	defer cancel()
+	return d.fetchClock(ctx)
+}
+
+// fetchClock reads the exchange's time, which has whole seconds.
+func (d *driver) fetchClock(ctx context.Context) error {
 	var t serverTime
 	asked := d.client.now()
 	if f := d.paused(d.client.public(ctx, "Time", nil, &t)); f != nil {

@@ -26,29 +26,25 @@ import (
 //  8. While reads keep failing, they are repeated only with room to spare, or after outagePause. A
 //     failed read serves no other market, so an outage would otherwise use up the calls that the
 //     exits need when it ends.
+//  9. Slow requests outlast their turns, and may overtake each other. Kraken then rejects the lower
+//     nonce. Such a request is repeated in a new turn, unless it is an order. So for some time
+//     afterwards, an order keeps its turn until its response.
 
 // MarketsPerKey is how many markets can share a key. With more, an order would use up too much of its
 // deadline while it waits for its turn.
 const MarketsPerKey = 5
 
 const (
-	// readTurn and orderTurn limit how long a request has the key to itself. Orders get longer,
-	// because one overtaken by a higher nonce is rejected and never retried.
-	readTurn  = time.Second
-	orderTurn = 2 * time.Second
-	// freshAge is the maximum age of a cached response for an exit, and flatAge for a preflight.
-	freshAge = time.Second
-	flatAge  = 2 * time.Minute
 	// routineReserve is the number of spare calls below which routine reads accept older cached
 	// responses.
 	routineReserve reserve = 11
 	// longestAwait bounds a flat agent's wait for the rate limit, so that the agent does not look
 	// hung.
 	longestAwait = 20 * time.Second
-	// outagePause is longer than counterDecay, so that the counter falls during an outage.
-	outagePause = 2 * counterDecay
-	claimTime   = 5 * time.Second
-	roomPoll    = 100 * time.Millisecond
+	claimTime    = 5 * time.Second
+	roomPoll     = 100 * time.Millisecond
+	// mostRepeats is how often rule 9 repeats a request. The last repetition keeps its turn as an order does.
+	mostRepeats = 2
 )
 
 // need is how much a read's caller depends on a recent response.
@@ -66,14 +62,15 @@ type Key struct {
 	nonces  nonces
 	counter counter
 
-	mu        sync.Mutex           // guards all that follows, and is never held during I/O
-	responses map[string]response  // by method and parameters
-	digest    string               // of the API key with which the responses were read
-	txids     map[string]string    // the latest order, by pair
-	changedAt map[string]time.Time // for rule 3, by pair
-	claimedAt [flat + 1]time.Time  // for rule 7, by the need that gives way
-	failures  int                  // for rule 8: how many reads in a row have failed
-	failedAt  time.Time            // when the last of them did
+	mu          sync.Mutex           // guards all that follows, and is never held during I/O
+	responses   map[string]response  // by method and parameters
+	digest      string               // of the API key with which the responses were read
+	txids       map[string]string    // the latest order, by pair
+	changedAt   map[string]time.Time // for rule 3, by pair
+	claimedAt   [flat + 1]time.Time  // for rule 7, by the need that gives way
+	failures    int                  // for rule 8: how many reads in a row have failed
+	failedAt    time.Time            // when the last of them did
+	overtakenAt time.Time            // for rule 9
 }
 
 type response struct {
@@ -170,6 +167,12 @@ func (c *client) givesWay() (claimed bool) {
 	return claimed
 }
 
+// mayBeOvertaken reports whether another market can explain a rejected nonce. Slow requests outlast
+// their turns, so they may arrive in another order than that of their nonces.
+func (c *client) mayBeOvertaken() bool {
+	return c.shared() && c.http.Latency().Slow && venue.Within(c.now(), c.acceptedAt, overtakenAge)
+}
+
 // inOutage reports whether rule 8 holds reads back.
 func (c *client) inOutage() (failing bool) {
 	c.withKey(func(k *Key) { failing = k.failures > 1 && venue.Within(c.now(), k.failedAt, outagePause) })
@@ -196,8 +199,37 @@ func (c *client) private(ctx context.Context, keep reserve, method string, form 
 	if !c.shared() {
 		return c.call(ctx, keep, method, form, into)
 	}
+	for try := 0; ; try++ {
+		f := c.privateShared(ctx, keep, method, form, into, c.turnFor(method, form, try))
+		if f == nil || !f.overtaken {
+			return f
+		}
+		c.withKey(func(k *Key) { k.overtakenAt = c.now() })
+		if isOrder(method, form) || try == mostRepeats {
+			return f
+		}
+	}
+}
+
+// turnFor returns how long a request has the key to itself, after it was overtaken that many times.
+func (c *client) turnFor(method string, form url.Values, overtaken int) time.Duration {
+	var overtaking bool
+	c.withKey(func(k *Key) { overtaking = venue.Within(c.now(), k.overtakenAt, overtakenAge) })
+	switch {
+	case overtaken == mostRepeats, overtaking && isOrder(method, form):
+		return venue.SlowTimeout
+	case costOf(method) == 0:
+		return orderTurn
+	}
+	return readTurn
+}
+
+// privateShared calls a signed method once on a shared key, which it has to itself for at most turn.
+func (c *client) privateShared(
+	ctx context.Context, keep reserve, method string, form url.Values, into any, turn time.Duration,
+) *failure {
 	if costOf(method) == 0 {
-		return c.inTurn(ctx, orderTurn, func() *failure {
+		return c.inTurn(ctx, turn, func() *failure {
 			if !form.Has("validate") {
 				defer c.outdate()
 			}
@@ -222,7 +254,7 @@ func (c *client) private(ctx context.Context, keep reserve, method string, form 
 		if body := c.lastResponse(method, form); body != nil {
 			return decode(body, into)
 		}
-		f := c.inTurn(ctx, readTurn, func() *failure { return c.readForAll(ctx, keep, method, form, into) })
+		f := c.inTurn(ctx, turn, func() *failure { return c.readForAll(ctx, keep, method, form, into) })
 		if f == nil || !f.noRoom || time.Since(begun) >= patience {
 			c.lackedRoom = f != nil && f.noRoom
 			return f

@@ -121,7 +121,12 @@ func (e *Error) isOutage() bool { return e != nil && !e.Kind.Lasting() && e.Kind
 
 // Access implements venue.Prober.
 func (v *Venue) Access() venue.Access {
-	access := v.driver.AccessLog().accessAt(v.now())
+	log := v.driver.AccessLog()
+	access := log.accessAt(v.now())
+	access.ResponseTime = v.Latency().Response
+	if access.ResponseTime > 0 && log.outage.cause.TimedOut {
+		access.Outage = ""
+	}
 	if status := v.driver.Market().Status; status != "" {
 		access.Outage = "the market's status is " + status
 		access.Unlisted = status == core.Delisted

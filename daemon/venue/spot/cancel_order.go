@@ -78,10 +78,15 @@ func (v *Venue) prepareSwap(ctx context.Context, stop venue.Order) (status venue
 		return notCancelled(v.Query(ctx, routine), err), false
 	}
 	status = v.status(ctx, stop, need)
-	if err == nil && status.Result == core.Pending {
-		return status, true
+	if err != nil || status.Result != core.Pending {
+		return notCancelled(status, cmp.Or(err, errors.New("the stop's status is unknown"))), false
 	}
-	return notCancelled(status, cmp.Or(err, errors.New("the stop's status is unknown"))), false
+	if series := venue.SeriesOf(ctx); series != nil && series.BeforeCancel != nil {
+		if err := series.BeforeCancel(); err != nil {
+			return notCancelled(status, err), false
+		}
+	}
+	return status, true
 }
 
 // checkNextOrder returns why the order that follows the cancel of a stop would fail, or nil.

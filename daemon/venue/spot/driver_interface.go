@@ -74,6 +74,7 @@ type reads interface {
 	venue.Bidder
 	venue.Asker
 	venue.Warmer
+	venue.LatencyReporter
 	venue.Identifier
 	venue.ExitReader
 	venue.OrderFinder
@@ -190,6 +191,8 @@ type Error struct {
 	KeyRefused bool
 	// Unlisted and Restricted are as in venue.Access.
 	Unlisted, Restricted bool
+	// TimedOut is true if the request was given up before its response had arrived.
+	TimedOut bool
 }
 
 // Error implements error.

@@ -2,6 +2,7 @@ package spot
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"time"
@@ -26,6 +27,18 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) (result venue.OrderSta
 		return venue.OrderStatus{Result: core.Pending, Reason: stillOpen}
 	}
 	return v.status(ctx, o, Ordinary)
+}
+
+// IsOpen implements venue.OpenChecker.
+func (v *Venue) IsOpen(ctx context.Context, id string) (bool, error) {
+	switch r, err := v.driver.Find(ctx, Lookup{Order: venue.Order{ID: id}}); {
+	case err != nil:
+		return false, err
+	case r == nil:
+		return false, errors.New("the exchange has no such order")
+	default:
+		return r.State != Closed, nil
+	}
 }
 
 func (v *Venue) lookup(o venue.Order, need Need) Lookup {

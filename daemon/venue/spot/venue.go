@@ -43,6 +43,7 @@ var (
 	_ venue.OrderLister   = (*Venue)(nil)
 	_ venue.SaleLister    = (*Venue)(nil)
 	_ venue.KeyChecker    = (*Venue)(nil)
+	_ venue.OpenChecker   = (*Venue)(nil)
 	_ venue.Prober        = (*Venue)(nil)
 	_ venue.Inspector     = (*Venue)(nil)
 	_ venue.StopValidator = (*Venue)(nil)
