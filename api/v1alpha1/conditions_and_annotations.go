@@ -143,6 +143,11 @@ func TakeoverWait(duration time.Duration) time.Duration {
 	return duration + duration/10 + 2*time.Second
 }
 
+// GracePeriod returns the time that a daemon with that lease duration gets to stop. If its resource is
+// deleted with onStop: Flatten, the daemon first sells for as long as its Lease lasts. It then has 30 s to
+// settle its orders and write its shutdown record. After a kill, the next start recovers from the ledger.
+func GracePeriod(duration time.Duration) time.Duration { return duration + 30*time.Second }
+
 // Annotations on the Lease NAME-taud, the only object that the operator and the daemon share.
 const (
 	// AnnotationReport holds the daemon's Report, as JSON. The daemon writes it, the operator reads

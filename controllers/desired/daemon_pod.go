@@ -41,16 +41,9 @@ const (
 // nonRoot is the user and group of the image. As fsGroup it makes the volume writable.
 const nonRoot = int64(65532)
 
-// settleSeconds is the time that a daemon has, after its lease has expired, to settle open orders
-// and write its shutdown record. Then the kubelet kills the process, and the next start recovers
-// from the ledger.
-const settleSeconds = 30
-
-// stopSeconds returns the pod's termination grace period. A daemon whose resource is deleted with
-// onStop: Flatten first sells, for as long as its lease lasts. That is at least four tick
-// deadlines.
+// stopSeconds returns the pod's termination grace period.
 func stopSeconds(td *v1alpha1.TauDaemon) int64 {
-	return settleSeconds + int64(math.Ceil(LeaseDuration(td).Seconds()))
+	return int64(math.Ceil(v1alpha1.GracePeriod(LeaseDuration(td)).Seconds()))
 }
 
 // tokenSeconds is the lifetime of the projected token. The kubelet renews the token in time.

@@ -112,10 +112,10 @@ func (h *Held) Err() error {
 func (h *Held) Deleted(ctx context.Context) bool {
 	rejected := false
 	for {
-		requestCtx, cancel := context.WithTimeout(ctx, 2*time.Second)
+		requestCtx, cancel := context.WithTimeout(ctx, deletionTimeout)
 		l, err := h.o.API.Get(requestCtx)
 		cancel()
-		requestCtx, cancel = context.WithTimeout(ctx, 2*time.Second)
+		requestCtx, cancel = context.WithTimeout(ctx, deletionTimeout)
 		leaves, _ := h.o.API.NamespaceDeleted(requestCtx)
 		cancel()
 		if leaves || apierrors.IsNotFound(err) ||
