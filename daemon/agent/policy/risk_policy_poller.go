@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	// Interval is the time between two reads, and the timeout of each.
+	// Interval is the time between two reads, and the usual timeout of each.
 	Interval = 5 * time.Second
 	// maxInterval is the longest time from a failed read to the next read. Two failures in a row
 	// then still leave time for a third read before the last copy expires.
@@ -55,6 +55,8 @@ type Poller struct {
 	o       Options
 	latest  atomic.Pointer[riskpolicy.Copy]
 	changed chan struct{}
+	// slow is set if the last read took an Interval. Only Poll uses it.
+	slow bool
 }
 
 // NewPoller returns a Poller that has not read the policy yet.
@@ -105,7 +107,13 @@ func (p *Poller) Run(ctx context.Context) {
 // Poll reads the policy once. After a failure, the last copy stays until it expires. Poll must not
 // be called concurrently.
 func (p *Poller) Poll(ctx context.Context) {
-	request, cancel := context.WithTimeout(ctx, Interval)
+	timeout := Interval
+	if p.slow { // A slow API server must still deliver the kill switch.
+		timeout = maxInterval
+	}
+	begun := time.Now()
+	defer func() { p.slow = time.Since(begun) >= Interval }()
+	request, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	last := p.Latest()
 	sent := p.o.Now()

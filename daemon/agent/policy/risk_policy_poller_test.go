@@ -16,6 +16,9 @@ import (
 )
 
 func TestPollerBacksOffWithJitterOnlyWhileReadsFail(t *testing.T) {
+	const s = time.Second
+	// After a read that has timed out, the next one gets 10 s.
+	want := map[string][]time.Duration{"refused": {5 * s, 9 * s, 5 * s}, "timed out": {8 * s, 10 * s, 5 * s}}
 	for name, fail := range map[string]func(context.Context) error{
 		"refused": func(context.Context) error { return errors.New("too many requests") },
 		"timed out": func(ctx context.Context) error {
@@ -29,7 +32,7 @@ func TestPollerBacksOffWithJitterOnlyWhileReadsFail(t *testing.T) {
 			slices.Max(gaps[:failures]).Truncate(time.Second),
 			gaps[failures],
 		}
-		if diff := cmp.Diff([]time.Duration{5 * time.Second, 9 * time.Second, 5 * time.Second}, got); diff != "" {
+		if diff := cmp.Diff(want[name], got); diff != "" {
 			t.Errorf("%s: the shortest gap, the longest gap and the gap after a success (-want +got):\n%s", name, diff)
 		}
 		if other := gapsBetweenReads(t, "btc", fail); other[0] == gaps[0] {
