@@ -53,6 +53,9 @@ type Inbox struct {
 	// OnSignal, if set before Restore, is called for each webhook with the token. It gets why it was
 	// refused, or "" if it was accepted. Restore calls it if an earlier process refused its last signal.
 	OnSignal func(refusal string)
+	// Fence, if set before the first Expect, returns an error while this daemon may not write the ledger.
+	// No proposal is accepted then, because the next daemon may have another disk.
+	Fence func() error
 	// AgentID, if set before the first Expect, is the one value of httpx.AgentHeader that is served.
 	AgentID string
 	// MCP, if set before the first Expect, serves the requests for /mcp that carry the token. It
@@ -101,6 +104,8 @@ type arrived struct {
 // Next is what an Inbox reports to senders about the next tick.
 type Next struct {
 	Tick uint64
+	// Starting is set before the first tick. No price is known then, so a reply predicts nothing.
+	Starting bool
 	// Held is set if a position is open, or a pending order may still open one. Selling is set instead
 	// once its exit has begun.
 	Held, Selling bool
@@ -190,7 +195,8 @@ func (i *Inbox) Close() error {
 	return i.release()
 }
 
-// Expect announces the next tick. Call it at the end of every tick.
+// Expect announces the next tick. Call it as soon as the daemon may write the ledger, and at the end of
+// every tick.
 func (i *Inbox) Expect(next Next) {
 	i.mu.Lock()
 	i.next = next
@@ -406,8 +412,8 @@ func (i *Inbox) take(p core.Proposal) (status int, _ Reply) {
 	response := Reply{Tick: i.next.Tick, ID: p.ID, Warning: p.Ignored}
 	leaves := i.fold().Want == core.Flat || len(i.waiting) >= core.MaxPushed
 	switch {
-	case i.closed:
-		return http.StatusServiceUnavailable, Reply{Error: "this daemon is stopping. Send the signal again"}
+	case i.fenced():
+		return http.StatusServiceUnavailable, Reply{Error: fencedError}
 	case slices.Contains(i.next.Seen, core.ProposalDigest(p.ID)) ||
 		slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.ID == p.ID }):
 		response.Message = "ignored, because this is a duplicate id"
@@ -426,6 +432,9 @@ func (i *Inbox) take(p core.Proposal) (status int, _ Reply) {
 			"a proposal could not be saved: it applies at the next tick, but is lost if the daemon stops first",
 			"id", p.ID)
 	}
+	if i.fenced() { // A slow disk has outlasted the Lease.
+		return http.StatusServiceUnavailable, Reply{Error: fencedError}
+	}
 	if response.Warning != "" { // many senders, such as TradingView, show no response
 		i.log.Info("a part of a pushed proposal is ignored", "id", p.ID, "warning", response.Warning)
 	}
@@ -437,6 +446,11 @@ func (i *Inbox) take(p core.Proposal) (status int, _ Reply) {
 	i.addDelay(&response)
 	return http.StatusAccepted, response
 }
+
+const fencedError = "the signal is not confirmed, because this daemon is stopping or has lost its Lease. Send it again"
+
+// fenced reports whether a signal could be lost if it were confirmed now. The caller holds senderMu.
+func (i *Inbox) fenced() bool { return i.closed || i.Fence != nil && i.Fence() != nil }
 
 // hasRoomForKeep reports whether one more keep may be queued. The caller holds mu.
 func (i *Inbox) hasRoomForKeep(keep *arrived) bool {

@@ -3,6 +3,7 @@ package strategy_test
 import (
 	"bufio"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -405,5 +406,15 @@ func TestClosedInboxWritesNothing(t *testing.T) {
 	}
 	if files, err := os.ReadDir(filepath.Dir(file)); len(files) != 1 {
 		t.Errorf("the state folder has %v (%v), want only the token", files, err)
+	}
+}
+
+func TestInboxAcceptsNothingWithoutTheLease(t *testing.T) {
+	i := open(t, filepath.Join(t.TempDir(), "token"))
+	i.Fence = func() error { return errors.New("lease lost") }
+	i.Expect(strategy.Next{Tick: 7, Held: true})
+	status, reply := i.Push([]byte(`{"want": "flat"}`))
+	if queued := i.Take(); status != http.StatusServiceUnavailable || queued != nil {
+		t.Errorf("expected status 503 and an empty queue, found %d, %+v and %+v", status, reply, queued)
 	}
 }

@@ -14,6 +14,9 @@ func (n *Next) hasEarlierLong() bool { return n.Waiting || n.Requested }
 // predict returns what the next tick will do. p is the newest proposal, and all is what it amounts
 // to together with the others in the queue.
 func (n *Next) predict(p *core.Proposal, all *core.Folded) string {
+	if n.Starting {
+		return fmt.Sprintf("the agent is starting, and decides on this signal at tick %d or the next one", n.Tick)
+	}
 	var does string
 	switch {
 	case all.Want == core.Flat:
