@@ -18,6 +18,8 @@ const (
 const (
 	// ReasonVenueUnavailable: the exchange does not respond, or has closed the market.
 	ReasonVenueUnavailable = "VenueUnavailable"
+	// ReasonVenueSlow: the exchange responds, but takes seconds for a request.
+	ReasonVenueSlow = "VenueSlow"
 	// ReasonMarketNotListed: the venue, the source of the candles or too many price sources lack the market.
 	ReasonMarketNotListed = "MarketNotListed"
 	// ReasonMarketDelisted: the venue no longer lists the market of an open position.

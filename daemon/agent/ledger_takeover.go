@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/recovery"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -89,8 +90,10 @@ func (d *daemon) retryTakeover(ctx context.Context, reason loop.HaltReason, awai
 // last filled order or the open one. A flat agent may change its account, but only a head on its
 // Lease shows that the ledger is its own, and not that of another agent with the same name. A wallet
 // is part of the market, which loop.New compares.
-func (s *Setup) checkAccount(ctx context.Context, v venue.Venue, r *replay.Replayer, headOnLease bool) error {
-	read, cancel := context.WithTimeout(ctx, s.Config.Tick.Deadline)
+func (s *Setup) checkAccount(
+	ctx context.Context, v venue.Venue, r *replay.Replayer, headOnLease bool, l lease.Leadership,
+) error {
+	read, cancel := beginSeries(ctx, v, s.Config.Tick.Deadline, l)
 	defer cancel()
 	if why := v.Account(read).Err; why != "" {
 		return errors.New(why)
@@ -101,7 +104,7 @@ func (s *Setup) checkAccount(ctx context.Context, v venue.Venue, r *replay.Repla
 	if !isExchange || sameKey || mayChange {
 		return nil
 	}
-	ctx, cancel = context.WithTimeout(ctx, 2*s.Config.Tick.Deadline)
+	ctx, cancel = beginSeries(ctx, v, 2*s.Config.Tick.Deadline, l)
 	defer cancel()
 	for _, id := range []string{r.LastFilled, cmp.Or(r.State.Open, &core.Intent{}).ID} {
 		if id == "" {
@@ -117,6 +120,20 @@ func (s *Setup) checkAccount(ctx context.Context, v venue.Venue, r *replay.Repla
 		"continues that ledger, use a key of the ledger's account", s.Config.Paths.LedgerDir)}
 }
 
+// beginSeries returns the context for several requests, so that a slow exchange prevents no takeover.
+func beginSeries(
+	ctx context.Context, v venue.Venue, timeout time.Duration, l lease.Leadership,
+) (context.Context, context.CancelFunc) {
+	exchange, isExchange := v.(venue.LatencyReporter)
+	if !isExchange {
+		return context.WithTimeout(ctx, timeout)
+	}
+	series := venue.Series{
+		Exchange: exchange, Timeout: timeout, Margin: l.Margin, Renew: l.Progress, Within: context.WithTimeout,
+	}
+	return series.Begin(ctx)
+}
+
 // awaitArchive waits briefly for the archive's first attempt, before the boot record is written.
 // After a restore it first waits for the venue: a copy that can't reach it, as in a recovery drill,
 // must not supersede the daemon that can. v is nil on paper.
@@ -124,7 +141,7 @@ func (d *daemon) awaitArchive(ctx context.Context, v venue.Venue) error {
 	if v != nil && d.restoring() {
 		d.member.Keys.share(d.Config, v)
 		err := d.retryTakeover(ctx, loop.HaltVenueUnreachable, "the venue", func() error {
-			return d.checkAccount(ctx, v, d.replayed.Replayer, d.known.hasHead())
+			return d.checkAccount(ctx, v, d.replayed.Replayer, d.known.hasHead(), d.leadership)
 		})
 		if err != nil {
 			return err

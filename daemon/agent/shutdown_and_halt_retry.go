@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
 
 // errRestart ends a run after which the same process must start over.
@@ -84,7 +85,7 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 		retriesHalt(halt.Reason, &d.known.report)
 	if !failedAgain {
 		d.notifier.Stopped(l, err)
-		d.logOpenOrder(l)
+		d.logUnfinished(l)
 	}
 	d.closers.close(d.log, priceSources, proposalInbox)
 	defer d.closers.close(d.log, ledgerArchive, notifications)
@@ -119,13 +120,20 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	return d.leadership.Release(ctx, last)
 }
 
-// logOpenOrder logs the order that stays at the exchange when the loop l ends. l may be nil.
-func (d *daemon) logOpenOrder(l *loop.Loop) {
-	if l == nil || l.State().Open == nil || l.Config.Venue.Live == nil {
+// logUnfinished logs the sale and the order that the loop l leaves at the exchange. l may be nil.
+func (d *daemon) logUnfinished(l *loop.Loop) {
+	if l == nil || l.Config.Venue.Live == nil {
 		return
 	}
-	d.log.Info("an order stays open at the exchange. If this agent will not run again, cancel the order there",
-		"id", l.State().Open.ID)
+	s := l.State()
+	if s.Exit != "" && s.Position.Qty > 0 {
+		logging.Warn(d.log, "the sale of the position is not complete, and continues when the agent runs again",
+			"position", s.Position.Qty.String())
+	}
+	if s.Open != nil {
+		d.log.Info("an order stays open at the exchange. If this agent will not run again, cancel the order there",
+			"id", s.Open.ID)
+	}
 }
 
 // halt blocks while the daemon is halted, and returns errRestart once the halt is over. Outside a

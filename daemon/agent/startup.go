@@ -392,7 +392,7 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 		WatchDisk:       true,
 		KeyDigest:       d.keyDigest,
 		Rechecks:        true,
-		Ledger:          boundedLedger{d.host.wrap(d.page.Wrap(d.ledger)), c.Paths.LedgerDir, c.ReportLife() / 2},
+		Ledger:          boundedLedger{d.host.wrap(d.page.Wrap(d.ledger)), c.Paths.LedgerDir, loop.CommitTimeout(c)},
 		Clock:           d.host.clock(),
 		Log:             d.log,
 		Boot:            boot,
@@ -425,6 +425,10 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 	inputs := gate.Inputs{Fault: fault, Unproven: d.gateSpecs(ctx), Siblings: d.findSiblings(c)}
 	inputs.Waiting = strings.Join(active.waiting, ", ")
 	d.reporter.Preflight = gate.Add(&deps, inputs).Result
+	if d.pushes != nil {
+		d.pushes.Fence = d.leadership.Err
+	}
+	d.server.NoteRecovered(&recovered.State)
 	d.server.Waiting("checking the prices and the venue")
 	l, err := loop.New(ctx, deps, recovered)
 	if err != nil {

@@ -35,6 +35,10 @@ var problems = map[string]ProblemWording{
 		"the exchange is unavailable",
 		"if this lasts, check its status page and your network",
 	},
+	"VenueSlow": {
+		"the exchange is slow, so a sale takes longer and buys may be skipped",
+		"if this lasts, check its status page and your network",
+	},
 	"ExitBelowFloor": {
 		"the sale waits, because the exchange bids far less than the other sources",
 		"to accept that bid, sell manually at the exchange",

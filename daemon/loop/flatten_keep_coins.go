@@ -27,9 +27,9 @@ func (l *Loop) keepCoins(ctx context.Context) error {
 	return asHalt(l.control.TakeBeforeTick(l.Clock.Wall().UnixMilli()))
 }
 
-// poll queries the unresolved orders within a tick's deadline.
+// poll queries the unresolved orders.
 func (l *Loop) poll(ctx context.Context) error {
-	ctx, cancel := l.Clock.WithTimeout(ctx, l.Config.Tick.Deadline)
+	ctx, cancel := l.Executor.SeriesIfSlow(ctx, l.Config.Tick.Deadline)
 	defer cancel()
 	return asHalt(l.Executor.Poll(ctx))
 }
@@ -41,7 +41,7 @@ func (l *Loop) awaitKeepCoins(ctx context.Context) error {
 		if l.state.Halted == "" || !l.control.KeepCoinsWaits() || ctx.Err() != nil {
 			return nil //nolint:nilerr // after a shutdown, the request stays queued too
 		}
-		l.pause(ctx, haltedPause)
+		l.Clock.Pause(ctx, haltedPause)
 		l.Leadership.Progress()
 		if err := l.poll(ctx); err != nil {
 			return err
@@ -51,17 +51,6 @@ func (l *Loop) awaitKeepCoins(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// pause waits for d, or until ctx is done. A simulated clock does not pause.
-func (l *Loop) pause(ctx context.Context, d time.Duration) {
-	if l.Clock.Within != nil {
-		return
-	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 // currentMark reads the position's price, or returns 0. The ledger's last price may be days old.

@@ -203,11 +203,19 @@ func (l *Loop) missedBuy(ctx context.Context) (missed MissedBuy) {
 // heartbeat allows the Lease to be renewed between ticks, and passes on the current status.
 func (l *Loop) heartbeat() {
 	l.Leadership.Progress()
+	if l.due.pause == 0 { // Before the first tick has ended, there is no status to show.
+		return
+	}
 	for i := range l.Observers {
 		if tell := l.Observers[i].Idle; tell != nil {
 			tell(l.Status())
 		}
 	}
+}
+
+// OrderEnded is execution.Executor.OrderEnded. Call it on the loop's goroutine.
+func (s Status) OrderEnded(id string) bool {
+	return s.loop != nil && s.loop.Executor != nil && s.loop.Executor.OrderEnded(id)
 }
 
 // noteOutcome passes an outcome to the outage timer and the observers.

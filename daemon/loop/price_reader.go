@@ -33,6 +33,10 @@ type prices struct {
 	// noQuorum is Dependencies.NoQuorum, as of the reading that ended at readAt on Clock.Boot.
 	noQuorum string
 	readAt   time.Duration
+	// tickTimedOut is set if the last tick gave up waiting for a source or the venue.
+	tickTimedOut bool
+	// slowUntil is a time of Clock.Boot: see readSlowly.
+	slowUntil time.Duration
 }
 
 // checksStops reports whether prices are read between ticks.
@@ -41,6 +45,21 @@ func (p *prices) checksStops() bool { return p.Check != nil && p.Config.Tick.Sto
 // read polls the sources and the venue's bid, and returns what they show. Its warnings are recorded
 // with the next tick.
 func (p *prices) read(ctx context.Context) (core.Reading, core.Finding) {
+	r, found := p.readUntilUsable(ctx)
+	p.noteQuorum(r.Quotes, r.MS, found.Fresh.OK)
+	for _, warning := range found.Warnings {
+		if warning.Code == core.BidBelowFloor {
+			p.warn(warning)
+		}
+	}
+	return r, found
+}
+
+// readUntilUsable makes up to three readings, each with a longer timeout.
+func (p *prices) readUntilUsable(ctx context.Context) (core.Reading, core.Finding) {
+	if p.slow() {
+		return p.readSlowly(ctx)
+	}
 	r, found, timedOut := p.readWithin(ctx, min(readingTime, p.InputTime()))
 	lacksBid := r.Bid == 0 && p.executor.HasBid()
 	// If the short timeout left no quorum or no bid, retry with the full timeout. A pending exit does
@@ -48,13 +67,10 @@ func (p *prices) read(ctx context.Context) (core.Reading, core.Finding) {
 	lacksSources := !found.Fresh.OK && (p.state.Exit == "" || !found.Confirmed)
 	if timedOut && readingTime < p.InputTime() && !found.Breach && (lacksSources || lacksBid) {
 		p.heartbeat()
-		r, found, _ = p.readWithin(ctx, p.InputTime())
+		r, found, timedOut = p.readWithin(ctx, p.InputTime())
 	}
-	p.noteQuorum(r.Quotes, r.MS, found.Fresh.OK)
-	for _, warning := range found.Warnings {
-		if warning.Code == core.BidBelowFloor {
-			p.warn(warning)
-		}
+	if timedOut && p.blind(r, &found) {
+		return p.readSlowly(ctx)
 	}
 	return r, found
 }

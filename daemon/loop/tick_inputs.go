@@ -7,23 +7,18 @@ import (
 	"slices"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
-// InputTime returns how long after a tick's start the specs must have their inputs.
-func (d *Deps) InputTime() time.Duration { return d.Config.Tick.Deadline - d.Config.SpecsTime() }
-
-// gather fills in the tick's observation. It queries the sources and the venue concurrently, and
-// reserves a seventh of the input time for the strategy. A failed query is recorded in the
-// observation and is not an error.
+// gather fills in the tick's observation. It queries the sources and the venue concurrently. A failed
+// query is recorded in the observation and is not an error.
 func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Duration, why tickReason) error {
 	wall := l.Clock.Wall()
 	*obs = core.Observation{MS: wall.UnixMilli()}
-	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.InputTime()*6/7)
+	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.gatherTime())
 	defer cancel()
 	// This inlines the function async, to avoid a heap allocation for the closure in backtests.
 	venueReply := func() execution.Reply { return l.observe(queryCtx) }
@@ -43,6 +38,7 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 		obs.Unlock = true
 	}
 	reply := venueReply()
+	l.prices.tickTimedOut = queryCtx.Err() != nil
 	exitWaited := l.state.Exit != "" && l.state.Stop() != nil
 	if err := l.Executor.Apply(&reply); err != nil {
 		return asHalt(err)
@@ -129,19 +125,6 @@ func (t *tickStart) advance(wall time.Time, boot time.Duration) time.Duration {
 		return 0
 	}
 	return step.Round(time.Millisecond)
-}
-
-// thinMargin returns the remaining lease time that is too short to cancel the exchange stop and
-// then sell. It does not grow with the Lease, so a longer Lease lets the daemon sell for longer.
-func thinMargin(c *config.Config) time.Duration {
-	life := c.ReportLife()
-	return min(max(life/3, 2*c.Tick.Deadline), life/2) // a renewal in flight must not trigger it
-}
-
-// buyMargin returns the remaining lease time below which nothing is bought. It grows with the
-// Lease's duration, so that a longer Lease does not allow buys for longer after the last renewal.
-func buyMargin(c *config.Config) time.Duration {
-	return c.Report.LeaseDuration - c.ReportLife() + thinMargin(c)
 }
 
 // leaseState classifies the remaining lease time.

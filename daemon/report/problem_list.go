@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
 	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // This file holds the complete rule for Report.Problems. The list is made at each heartbeat, so no
@@ -26,6 +27,11 @@ const (
 	outageDelay = 40 * time.Second
 	// symptomDelay outlasts an ordinary exit, and the outageDelay of a cause.
 	symptomDelay = time.Minute
+	// slowResponse is the response time from which an exchange is listed as slow. It lies just below the
+	// timeout of the routine queries, which then begin to fail.
+	slowResponse = 1500 * time.Millisecond
+	// slowOrderDelay replaces outageDelay while an order waits. It outlasts an order with one slow response.
+	slowOrderDelay = 3 * time.Second
 
 	sellNotPermitted = string(reason.SellNotPermitted)
 	orderUnresolved  = string(reason.OrderUnresolved)
@@ -52,8 +58,10 @@ var symptoms = map[string][]string{
 	// The exchange is often a price source, and the source of the candles.
 	v1alpha1.ReasonVenueUnavailable: {
 		v1alpha1.ReasonExitBelowFloor, orderUnresolved, v1alpha1.ReasonExitPending, stalePrices,
-		v1alpha1.ReasonNoCandles,
+		v1alpha1.ReasonNoCandles, v1alpha1.ReasonVenueSlow,
 	},
+	// A sale that keeps failing is still listed, because slowness alone prevents none.
+	v1alpha1.ReasonVenueSlow:      {orderUnresolved},
 	v1alpha1.ReasonExitBelowFloor: {v1alpha1.ReasonExitPending},
 	orderUnresolved:               {v1alpha1.ReasonExitPending},
 }
@@ -155,7 +163,7 @@ func (r *Reporter) appendChecks(all []check, status loop.Status, out *v1alpha1.R
 	deps := status.Dependencies()
 	secrets := orZero(r.secrets.Load())
 	all = append(all, r.listingCheck(&status, &deps))
-	return append(appendExitChecks(all, status, &deps, out),
+	return append(r.appendExitChecks(all, status, &deps, out),
 		check{code: v1alpha1.ReasonEditHeld, detail: errorText(r.HeldEdit), needsFix: true},
 		r.strategyCheck(&status, secrets.Strategy),
 		check{code: v1alpha1.ReasonSecretUnusable, detail: secrets.Other, needsFix: true},
@@ -170,7 +178,9 @@ func (r *Reporter) appendChecks(all []check, status loop.Status, out *v1alpha1.R
 }
 
 // appendExitChecks appends the checks of all that a sale depends on. Each endangers a position.
-func appendExitChecks(all []check, status loop.Status, deps *loop.Dependencies, out *v1alpha1.Report) []check {
+func (r *Reporter) appendExitChecks(
+	all []check, status loop.Status, deps *loop.Dependencies, out *v1alpha1.Report,
+) []check {
 	exiting := out.Position.ExitPending
 	checks := []check{
 		{code: v1alpha1.ReasonAnotherAccount, failed: deps.AnotherAccount, needsFix: true},
@@ -178,6 +188,7 @@ func appendExitChecks(all []check, status loop.Status, deps *loop.Dependencies, 
 		{code: sellNotPermitted, detail: deps.Venue.Refusal, needsFix: true},
 		{code: v1alpha1.ReasonMarketDelisted, failed: deps.Venue.Unlisted && status.State.Holds(), delay: outageDelay},
 		{code: v1alpha1.ReasonVenueUnavailable, detail: deps.Venue.Outage, delay: outageDelay},
+		r.slowCheck(deps.Venue.ResponseTime, exiting || status.State.Open != nil && !status.State.Protected()),
 		floorCheck(status, exiting),
 		{code: orderUnresolved, detail: orZero(out.UnresolvedOrder).LastError, delay: symptomDelay},
 		{code: v1alpha1.ReasonExitPending, failed: exiting, delay: symptomDelay},
@@ -187,6 +198,23 @@ func appendExitChecks(all []check, status loop.Status, deps *loop.Dependencies, 
 		checks[i].endangers = status.State.Position.Qty > 0 || status.State.Open != nil
 	}
 	return append(all, checks...)
+}
+
+// slowCheck takes the exchange's response time, and whether a sale or an order waits for the exchange.
+func (r *Reporter) slowCheck(response time.Duration, waiting bool) check {
+	c := check{code: v1alpha1.ReasonVenueSlow, delay: outageDelay}
+	if response >= slowResponse {
+		c.detail = "a response takes up to " + response.Round(time.Second).String()
+	}
+	if response > venue.SlowTimeout {
+		c.detail += ", which is too slow for the daemon to sell"
+	}
+	// Without this, the problem would end with the order, and return after outageDelay.
+	listed := slices.ContainsFunc(r.listed, func(p v1alpha1.Problem) bool { return p.Code == c.code })
+	if waiting || listed {
+		c.delay = slowOrderDelay
+	}
+	return c
 }
 
 func floorCheck(status loop.Status, exiting bool) check {

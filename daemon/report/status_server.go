@@ -17,6 +17,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
@@ -66,10 +67,11 @@ type Server struct {
 	name, mode, market string
 	commandFlags       string
 
-	state   atomic.Pointer[state]
-	fence   atomic.Pointer[lease.Fence]
-	waiting atomic.Pointer[string]
-	inbox   atomic.Pointer[httpx.Listener]
+	state     atomic.Pointer[state]
+	fence     atomic.Pointer[lease.Fence]
+	waiting   atomic.Pointer[string]
+	recovered atomic.Pointer[Recovered]
+	inbox     atomic.Pointer[httpx.Listener]
 	// polled has the name of each source whose stream was down at its last reading.
 	polled sync.Map
 }
@@ -180,6 +182,18 @@ func (s *Server) SetFence(f lease.Fence) { s.fence.Store(&f) }
 // Waiting sets the message of /readyz until the first Set: what startup is waiting for.
 func (s *Server) Waiting(why string) { s.waiting.Store(&why) }
 
+// Recovered is what the ledger says about the position, while no tick has read a price yet.
+type Recovered struct {
+	Held bool `json:"held"`
+	// LastPrice is the last recorded price, in quote units.
+	LastPrice string `json:"lastPrice"`
+}
+
+// NoteRecovered sets Status.Recovered, which is shown until the first Set.
+func (s *Server) NoteRecovered(state *core.State) {
+	s.recovered.Store(&Recovered{Held: state.Position.Qty > 0, LastPrice: state.LastPrice.String()})
+}
+
 // NoteStream records whether a price source's stream is live, and reports whether it was down.
 func (s *Server) NoteStream(source string, live bool) (wasDown bool) {
 	if live {
@@ -231,6 +245,8 @@ type Status struct {
 	Report *v1alpha1.Report `json:"report,omitempty"`
 	// NotReady is why /readyz is not 200.
 	NotReady status.NotReady `json:"notReady,omitzero"`
+	// Recovered is present from when a starting daemon has its ledger and its Lease until its first report.
+	Recovered *Recovered `json:"recovered,omitempty"`
 	// TickAgeMillis is the time since the last tick ended.
 	TickAgeMillis int64 `json:"tickAgeMs"`
 	// LeaseMarginMillis is the time for which the daemon may still act; absent if there is no
@@ -276,7 +292,9 @@ func (s *Server) Status() Status {
 	f := s.loadFence()
 	out := Status{Name: s.name, Mode: s.mode, Market: s.market, CommandFlags: s.commandFlags}
 	out.NotReady = notReady(st, f, s.loadWaiting(), now, s.limit)
-	if st != nil {
+	if st == nil {
+		out.Recovered = s.recovered.Load()
+	} else {
 		out.Report = &st.Report
 		out.Price = st.Price
 		out.Equity = st.Equity

@@ -136,6 +136,7 @@ func (p *Preflight) Retry(ctx context.Context, s loop.Status) {
 	}
 	agent := preflight.Agent{Params: &s.Boot.Params, State: s.State, MS: deps.Clock.Wall().UnixMilli()}
 	agent.Market = deps.Config.Venue.Symbol()
+	agent.Ended = s.OrderEnded
 	agent.Siblings = p.siblings
 	agent.RequireExchangeStop = deps.Policy != nil && deps.Policy.Latest().Policy.RequiresExchangeStop()
 	priceCtx, cancel := deps.Clock.WithTimeout(ctx, deps.InputTime())

@@ -248,8 +248,9 @@ func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r requests.Requ
 			"Delete %s to cancel the command", f.wait, given.Path())
 	}
 	if timedOut {
-		return none, fmt.Errorf("no response within %v. No daemon is ticking, or it is halted for another reason. "+
-			"The request is queued for its next start. Delete %s to cancel it", f.wait, given.Path())
+		return none, fmt.Errorf("no response within %v. The daemon may be waiting for a slow exchange, starting, or "+
+			"halted: run taud status to see which. The request stays queued. Delete %s to cancel it, "+
+			"unless the daemon has begun to carry it out", f.wait, given.Path())
 	}
 	return response, err
 }

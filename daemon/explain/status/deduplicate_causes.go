@@ -35,6 +35,7 @@ var consequences = map[reason.Code][]reason.Code{
 	reason.AnotherAccount:           {reason.BalancesUnknown, reason.SellNotPermitted},
 	reason.SellNotPermitted:         {reason.BalancesUnknown},
 	v1alpha1.ReasonVenueUnavailable: {reason.BalancesUnknown, reason.MarketClosed},
+	v1alpha1.ReasonVenueSlow:        {reason.BalancesUnknown},
 	v1alpha1.ReasonEditHeld:         {reason.ReduceOnly},
 }
 

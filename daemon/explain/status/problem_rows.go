@@ -30,6 +30,8 @@ func (s *Situation) leadingProblem(v Verdict) *v1alpha1.Problem {
 	worst := &all[0]
 	topic := TopicOf(s.Report, s.NotReady)
 	delaysExit := worst.Endangers && worst.Code != v1alpha1.ReasonExitPending && topic == TopicSelling
+	// A slow exchange will report the order's status, so the owner must not be sent to enter it.
+	delaysExit = delaysExit || worst.Code == v1alpha1.ReasonVenueSlow && topic == TopicOrderUnknown
 	blocksBuys := topic == TopicNotBuying &&
 		(worst.Code == v1alpha1.ReasonEditHeld || worst.Code == v1alpha1.ReasonMarketNotListed)
 	refused := worst.Code == string(reason.SellNotPermitted) || worst.Code == v1alpha1.ReasonRestrictedLocation

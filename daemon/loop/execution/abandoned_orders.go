@@ -21,6 +21,8 @@ const (
 	NotFoundByVenue
 	// ResolvedManually: the user has stated the order's outcome.
 	ResolvedManually
+	// OpenAfterItsEnd: the ledger has the order as ended, but the venue shows it as open before a buy.
+	OpenAfterItsEnd
 )
 
 // LeftOrder is an order that may still be open, and that the agent no longer tracks.
@@ -46,6 +48,9 @@ func (o LeftOrder) String() string {
 		where = "on the previous account"
 	case NotFoundByVenue:
 		why = "the exchange can't find it"
+	case OpenAfterItsEnd:
+		return "The agent buys nothing, because the exchange shows its earlier " + name + " as open again. " +
+			"Cancel the order with that client order ID at the exchange. Otherwise it can still trade your coins."
 	case ResolvedManually:
 	}
 	return "The agent no longer tracks its " + name + ", because " + why + ". Look for that client order ID " +

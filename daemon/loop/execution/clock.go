@@ -28,3 +28,14 @@ func (c *Clock) WithTimeout(ctx context.Context, d time.Duration) (context.Conte
 
 // Machine returns this clock in the form that a venue takes.
 func (c *Clock) Machine() venue.Clock { return venue.Clock{Wall: c.Wall, Boot: c.Boot} }
+
+// Pause waits for d, or until ctx is done. A simulated clock does not pause.
+func (c *Clock) Pause(ctx context.Context, d time.Duration) {
+	if c.Within != nil {
+		return
+	}
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}

@@ -64,7 +64,7 @@ func (e *Executor) Protect(ctx context.Context) error {
 	if e.Params.StopStepBps == 0 || e.State.Protected() {
 		return nil
 	}
-	ctx, cancel := e.Clock.WithTimeout(ctx, e.Tick.Deadline)
+	ctx, cancel := e.Series(ctx, e.Tick.Deadline)
 	defer cancel()
 	if err := e.Poll(ctx); err != nil || e.State.Open != nil {
 		return err

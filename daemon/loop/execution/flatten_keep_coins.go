@@ -57,7 +57,7 @@ func (e *Executor) EndOrder() (ended bool, left string, err error) {
 	if err := e.Command(&core.Command{Cancel: open.ID}); err != nil {
 		return false, "", err
 	}
-	ctx, cancel := e.Clock.WithTimeout(context.Background(), e.orderTimeout()/2)
+	ctx, cancel := e.SeriesIfSlow(context.Background(), e.orderTimeout()/2)
 	defer cancel()
 	stop := venue.OrderOf(e.State.Open)
 	stop.Abandon = true

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -49,8 +48,8 @@ func (e *Executor) ExitWithoutLedger(halted bool) string {
 	if e.Margin() <= 0 {
 		return e.positionKeptMessage("the Lease is lost")
 	}
-	// Reserve half of the remaining lease time for the exit, in case the queries hang.
-	queryCtx, cancel := e.Clock.WithTimeout(context.Background(), min(e.orderTimeout(), e.Margin()/2))
+	// No status is published between slow requests, because that would read the failed ledger.
+	queryCtx, cancel := e.beginSeries(context.Background(), e.readTimeout(), venue.Series{})
 	defer cancel()
 	if open := e.State.Open; open != nil && e.Reconciling() == "" {
 		id := open.ID
@@ -72,25 +71,21 @@ func (e *Executor) ExitWithoutLedger(halted bool) string {
 	if exit == nil {
 		return e.positionKeptMessage("no exit was authorized")
 	}
-	account := e.Venue.Account(queryCtx)
+	accountCtx, cancel := e.Clock.WithTimeout(queryCtx, e.readTimeout()) // The exit can do without slow balances.
+	defer cancel()
+	account := e.Venue.Account(accountCtx)
 	return e.submitFallback(exit, account.Sellable(min(exit.Qty, e.State.Position.Qty), exit.Reference))
 }
 
-// fallbackLife returns the fallback exit's time to live. After a crash it blocks other orders for
-// that long, so it is kept short. It is the tick's deadline or, if longer, the 5 s that the
-// configuration reserves for an order at Kraken. It never exceeds OrderLife.
-func (e *Executor) fallbackLife() time.Duration {
-	return min(e.Tick.OrderLife(), max(e.Tick.Deadline, 5*time.Second))
-}
-
-// submitFallback submits the exit with its own deadline, and returns a description of the result.
+// submitFallback submits the exit with its own deadline, and returns a description of the result. The
+// exit has only one try, so it always lives long enough for a slow exchange.
 func (e *Executor) submitFallback(exit *core.FallbackExit, qty fixed.Value) string {
 	if e.Margin() <= 0 {
 		return e.positionKeptMessage("the Lease expired before it was submitted")
 	}
-	ctx, cancel := e.Clock.WithTimeout(context.Background(), e.orderTimeout())
+	ctx, cancel := e.beginSeries(context.Background(), e.orderTimeout(), venue.Series{})
 	defer cancel()
-	order := fallbackOrder(exit, qty, e.Expires(e.fallbackLife()))
+	order := fallbackOrder(exit, qty, e.Expires(e.longestLife(e.fallbackLife())))
 	status := e.Venue.Do(ctx, order)
 	next, err := e.completeOutcome(&core.Outcome{Intent: exit.Seq, ID: exit.ID, Side: core.Sell}, order, status)
 	if err == nil { // a non-final status is an error, and leaves the position unchanged

@@ -17,8 +17,6 @@ import (
 
 const (
 	salePatience = 2 * time.Minute
-	// salesTimeout bounds the venue requests of BookSales, because they may delay an exit.
-	salesTimeout = 3 * time.Second
 	// Once the patience is over, the pause between two lists doubles.
 	firstListPause = 2 * time.Second
 	maxListPause   = 30 * time.Second

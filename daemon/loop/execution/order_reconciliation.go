@@ -39,6 +39,8 @@ import (
 type startupReconciliation struct {
 	// fallback is the ID of a fallback exit that may have been submitted; empty if there is none.
 	fallback string
+	// notFound is that ID once the venue has reported that it has no such order.
+	notFound string
 	// until is the time, by Clock.Boot, until which a previous process's order may still be in
 	// flight.
 	until time.Duration
@@ -58,12 +60,12 @@ func (e *Executor) Reconcile(r *replay.Replayer, b *core.Boot) {
 	}
 	e.expectRelease()
 	for _, id := range r.OrderIDs { // each has ended by the last outcome
-		e.strays.ended[id] = e.Clock.Boot() - max(e.Clock.Wall().Sub(time.UnixMilli(r.SettledMS)), 0)
+		e.strays.noteEnded(id, e.Clock.Boot()-max(e.Clock.Wall().Sub(time.UnixMilli(r.SettledMS)), 0))
 	}
 	incomplete := r.Incomplete || r.MayLackOrders(b)
 	buying := r.State.Open != nil && r.State.Open.Side == core.Buy
 	if !r.Stopped || buying || incomplete {
-		s.until = e.Clock.Boot() + e.fallbackLife() + venue.MaxSkew
+		s.until = e.Clock.Boot() + e.longestLife(e.fallbackLife()) + venue.MaxSkew
 		if exit := r.State.Fallback; exit != nil {
 			s.fallback = exit.ID
 		} else if buying {
@@ -115,7 +117,7 @@ func (e *Executor) reconciling() string {
 		since := time.UnixMilli(s.since).UTC().Format("15:04 UTC on 2 Jan")
 		open = append(open, fmt.Sprintf("orders since %s: %s", since, s.why))
 	}
-	if e.strays.unread() {
+	if e.strays.waits() {
 		open = append(open, e.strays.err.Error())
 	}
 	return strings.Join(open, "; ")
@@ -131,10 +133,8 @@ type Reply struct {
 	listed         bool               // the order list was requested, and orders or ordersErr is set
 	orders         []venue.Listed
 	ordersErr      error
-	openListed     bool // the open orders were requested, and openOrders or openOrdersErr is set
-	openOrders     []venue.OpenOrder
-	openOrdersErr  error
-	adopted        bool // Apply has adopted an order, which has no status yet
+	openOrders     *openOrders // nil if they were not requested
+	adopted        bool        // Apply has adopted an order, which has no status yet
 }
 
 // query queries every unresolved order: the open intent, then a fallback exit that may have been
@@ -144,7 +144,7 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 		r.open = new(e.readOpen(ctx))
 	}
 	stopOpen := e.State.Stop() != nil && r.open.Result == core.Pending
-	if e.startup.fallback != "" && e.State.Fallback != nil && !stopOpen {
+	if e.startup.fallback != "" && e.State.Fallback != nil && !stopOpen && !e.awaitsFallback() {
 		status := e.Venue.Query(ctx, fallbackOrder(e.State.Fallback, e.State.Fallback.Qty, 0))
 		r.fallback = &status
 	}
@@ -152,11 +152,17 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 		r.listed = true
 		r.orders, r.ordersErr = e.listOrders(ctx)
 	}
-	if v, lists := e.listsOpenOrders(); lists && e.strays.unread() {
-		r.openListed = true
-		r.openOrders, r.openOrdersErr = v.OpenOrders(ctx)
+	if v, lists := e.listsOpenOrders(); lists && e.strays.waits() {
+		r.openOrders = e.readOpenOrders(ctx, v)
 	}
 	return r
+}
+
+// awaitsFallback reports whether the venue lacks a fallback exit that may still arrive. More searches for
+// it would use up the rate limit that the next orders need.
+func (e *Executor) awaitsFallback() bool {
+	s := &e.startup
+	return s.notFound == s.fallback && e.Clock.Boot() <= s.until
 }
 
 // Observe fetches order statuses and balances for a tick. It records nothing, so it may run
@@ -216,8 +222,8 @@ func (e *Executor) Apply(r *Reply) error {
 	if exit := e.State.Fallback; exit == nil || exit.ID != s.fallback {
 		s.fallback = ""
 	}
-	if r.openListed {
-		e.noteOpenOrders(r.openOrders, r.openOrdersErr)
+	if r.openOrders != nil {
+		e.noteOpenOrders(r.openOrders)
 	}
 	return e.compareOrders(r)
 }
@@ -239,7 +245,9 @@ func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
 	switch {
 	case status.Result == core.NotFound && e.Clock.Boot() > e.startup.until:
 		e.startup.fallback = "" // it was never submitted
-	case !status.Result.Final() || status.Result == core.NotFound:
+	case status.Result == core.NotFound:
+		e.startup.notFound = exit.ID
+	case !status.Result.Final():
 	case sold > int64(e.State.Position.Qty):
 		e.Raise(core.SettlementMismatch,
 			fmt.Sprintf("exit %s sold %s, but the ledger's position is %s",
@@ -323,13 +331,11 @@ func (e *Executor) interpretRejection(open *core.Intent, status venue.OrderStatu
 	return status
 }
 
-// maxOrderLife is the longest that an exchange accepts an order after it was sent.
-const maxOrderLife = time.Minute
-
 // noteExpiry converts the open intent's expiry to the monotonic Clock.Boot, so that a later jump of
 // the wall clock does not move it. The time left is capped at an order's longest life, because an
 // earlier process may have set the expiry with a wrong clock.
 func (e *Executor) noteExpiry(open *core.Intent) {
+	e.openSince = e.Clock.Wall().UnixMilli()
 	left := e.Clock.Machine().Until(open.Expires)
 	e.openUntil = e.Clock.Boot() + min(left, max(e.Tick.OrderLife(), maxOrderLife)) + venue.MaxSkew
 }
@@ -425,9 +431,8 @@ func (e *Executor) record(out *core.Outcome, o venue.Order, status venue.OrderSt
 	if len(out.Fills) > 0 {
 		e.account = nil
 	}
-	confirmed := out.Result.Final() && out.Result != core.NotFound && out.Resolution == nil
-	if _, lists := e.listsOpenOrders(); lists && confirmed {
-		e.strays.noteEnded(out.ID, e.Clock.Boot())
+	if _, lists := e.listsOpenOrders(); lists && out.Result.Final() {
+		e.strays.noteOutcome(out, e.Clock.Boot())
 	}
 	if swapped || out.Side == core.Buy && len(out.Fills) > 0 {
 		e.lagUntil = e.Clock.Boot() + venue.ListsLag

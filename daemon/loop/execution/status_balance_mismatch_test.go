@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -19,6 +20,9 @@ type exchangeVenue struct {
 	base    fixed.Value
 	open    []venue.OpenOrder
 	openErr error
+	// reallyOpen and statusErr are the response to IsOpen.
+	reallyOpen bool
+	statusErr  error
 }
 
 func (r *rig) useExchange() *exchangeVenue {
@@ -32,6 +36,10 @@ func (v *exchangeVenue) Account(context.Context) core.Account {
 }
 
 func (*exchangeVenue) HasOrder(context.Context, string) (bool, error) { return true, nil }
+
+func (v *exchangeVenue) IsOpen(context.Context, string) (bool, error) {
+	return v.reallyOpen, v.statusErr
+}
 
 func (v *exchangeVenue) OpenOrders(context.Context) ([]venue.OpenOrder, error) {
 	v.rig.requests += "O"
@@ -109,33 +117,49 @@ func TestBuyIsNotSubmittedBesideAnotherLedgersOrder(t *testing.T) {
 	}
 }
 
-func TestOwnOrderThatHasJustEndedIsNoStray(t *testing.T) {
-	for now, stray := range map[time.Duration]bool{time.Minute: false, time.Minute + 1: true} {
+func TestOwnOrderIsNeverAStray(t *testing.T) {
+	type result struct {
+		waits    bool
+		messages int
+	}
+	notFound := venue.OrderStatus{Result: core.NotFound}
+	for name, c := range map[string]struct {
+		end       venue.OrderStatus
+		later     time.Duration
+		open      bool
+		statusErr error
+		want      result
+	}{
+		"it has just ended":       {sold(fixed.One), time.Minute - 1, true, nil, result{}},
+		"only the list lags":      {sold(fixed.One), time.Hour, false, nil, result{}},
+		"its status is unknown":   {sold(fixed.One), time.Minute, false, errors.New("busy"), result{true, 0}},
+		"it is really open":       {sold(fixed.One), time.Minute, true, nil, result{true, 1}},
+		"its end was unconfirmed": {notFound, 0, true, nil, result{true, 1}},
+	} {
+		var got result
 		r := newRig()
+		r.OnLeft = func(execution.LeftOrder) { got.messages++ }
 		v := r.useExchange()
 		r.open(core.Sell).ID = core.OrderIDMark + strings.Repeat("0", 26)
 		v.open = []venue.OpenOrder{{ID: r.State.Open.ID}}
-		r.status = sold(fixed.One)
+		v.reallyOpen = c.open
+		v.statusErr = c.statusErr
+		r.status = c.end
+		r.now = time.Minute
 		must(t, r.Poll(t.Context()))
-		r.now = now
+		r.now += c.later
 		r.CheckOpenOrders(t.Context())
-		if got := r.Unrecorded().ID; (got != "") != stray {
-			t.Errorf("after %v: want a stray order: %t, got %q", now, stray, got)
+		must(t, r.Poll(t.Context()))
+		got.waits = !r.Resolved()
+		if got != c.want || r.Unrecorded().ID != "" {
+			t.Errorf("%s: want %+v and no stray, got %+v and %+v", name, c.want, got, r.Unrecorded())
 		}
-	}
-}
-
-func TestOrderThatWasLeftBehindIsAStrayAtOnce(t *testing.T) {
-	r := newRig()
-	v := r.useExchange()
-	r.open(core.Sell).ID = core.OrderIDMark + strings.Repeat("0", 26)
-	v.open = []venue.OpenOrder{{ID: r.State.Open.ID}}
-	r.status.Result = core.NotFound
-	r.now = time.Minute
-	must(t, r.Poll(t.Context()))
-	r.CheckOpenOrders(t.Context())
-	if r.State.Open != nil || r.Unrecorded().ID == "" {
-		t.Errorf("want an order that has ended, and is a stray, got %+v and %+v", r.State.Open, r.Unrecorded())
+		v.reallyOpen = false
+		v.statusErr = nil
+		must(t, r.Poll(t.Context()))
+		if !r.Resolved() {
+			t.Errorf("%s: want no wait once the order has ended, got %q", name, r.Reconciling())
+		}
 	}
 }
 

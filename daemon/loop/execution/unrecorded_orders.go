@@ -44,8 +44,6 @@ import (
 const (
 	// clockError is how far the clocks of a lost daemon and its successor may differ.
 	clockError = 25 * time.Hour
-	// listPatience is how long the list of an ordinary start may delay a sale.
-	listPatience = 4 * time.Second
 )
 
 // comparison is the comparison of the venue's order list with the ledger.
@@ -248,7 +246,7 @@ func (e *Executor) adoptNext(r *Reply) error {
 
 // adopt records a listed sell as the open intent.
 func (e *Executor) adopt(a *core.Adoption) error {
-	a.Expires = e.Expires(e.Tick.OrderLife()) // its own is unknown, and no later
+	a.Expires = e.Expires(e.longestLife(e.Tick.OrderLife())) // its own is unknown, and no later
 	if err := e.Command(&core.Command{Adopt: a}); err != nil {
 		return err
 	}

@@ -2,14 +2,10 @@ package execution
 
 import (
 	"context"
-	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
-
-// bidTimeout is how long an exit waits for the venue's bid, if its price reading has none.
-const bidTimeout = time.Second
 
 // Bid returns the venue's own bid, or 0 if it is unknown. A liquidity pool's bid depends on the
 // quantity sold, so it has none without a position.

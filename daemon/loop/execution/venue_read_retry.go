@@ -2,7 +2,6 @@ package execution
 
 import (
 	"context"
-	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -14,8 +13,6 @@ import (
 
 const (
 	readRetries = 2
-	// retryDelay is the time before each retry. It also delays the tick's exit, so it is short.
-	retryDelay = 100 * time.Millisecond
 )
 
 // readAccount returns the balances for a tick.
@@ -49,11 +46,8 @@ func (e *Executor) readOpen(ctx context.Context) venue.OrderStatus {
 // mayRetry waits for retryDelay, and reports whether another attempt is allowed. A simulated clock
 // does not pause.
 func (e *Executor) mayRetry(ctx context.Context, try int) bool {
-	if try < readRetries && e.Clock.Within == nil {
-		select {
-		case <-ctx.Done():
-		case <-time.After(retryDelay):
-		}
+	if try < readRetries {
+		e.Clock.Pause(ctx, retryDelay)
 	}
 	return try < readRetries && ctx.Err() == nil
 }

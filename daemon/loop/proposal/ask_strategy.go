@@ -261,6 +261,15 @@ func (c *Collector) ExpectPushed(obs *core.Observation) {
 	})
 }
 
+// OpenInbox lets the inbox accept proposals before the first tick. A sender may send only once, so it
+// must not have to wait for the venue.
+func (c *Collector) OpenInbox() {
+	if c.Inbox != nil {
+		s := c.State
+		c.Inbox.Expect(strategy.Next{Tick: s.Tick + 1, Starting: true, Held: s.KeepsPosition(), Seen: s.Strategy.Seen})
+	}
+}
+
 // blocksPush returns why a pushed long could not buy now, or "". obs is that of the last tick.
 func (c *Collector) blocksPush(obs core.Observation) string {
 	s := c.State
