@@ -24,7 +24,7 @@ type Link interface {
 	status(ctx context.Context) (*report.Status, error)
 	history(ctx context.Context, q history.Query) (*history.Response, error)
 	trades(ctx context.Context) (*trades.List, error)
-	// send gives the inbox a proposal. code is 202 or a key of refusals.
+	// send gives the inbox a proposal. code is 202, 503 or a key of refusals.
 	send(ctx context.Context, body []byte) (code int, r strategy.Reply, err error)
 	// editWaits reports whether the manifest is known to have changed since the agent started.
 	editWaits() bool
@@ -78,7 +78,8 @@ var (
 )
 
 // current returns the status and the selected ticks, at least one. It fails unless the agent is
-// ticking, so that old data is never taken for the present.
+// ticking, so that old data is never taken for the present. If the agent is not ready, its status comes
+// with the error.
 func (a *agent) current(ctx context.Context, query history.Query) (*report.Status, *history.Response, error) {
 	s, err := a.status(ctx)
 	if err != nil {
@@ -88,7 +89,7 @@ func (a *agent) current(ctx context.Context, query history.Query) (*report.Statu
 		s.NotReady.Detail = s.Report.Reason
 	}
 	if !s.Ready() {
-		return nil, nil, fmt.Errorf("the agent is not trading (%s), and may still hold a position. Its state is %s. "+
+		return s, nil, fmt.Errorf("the agent is not trading (%s), and may still hold a position. Its state is %s. "+
 			"If it is starting, try again shortly. Otherwise tell the user, because no tool can resume it",
 			s.NotReady, s.State())
 	}
@@ -125,6 +126,9 @@ var errNoInbox = errors.New("nothing was proposed, because the agent has no inbo
 func (a *agent) push(ctx context.Context, p *proposeInput) (strategy.Reply, error) {
 	body, _ := json.Marshal(p) // it was decoded from JSON
 	code, r, err := a.send(ctx, body)
+	if code == http.StatusServiceUnavailable {
+		return r, errors.New("the agent has not confirmed the proposal. Retry with the same id in a minute")
+	}
 	if why, refused := refusals[code]; refused {
 		return r, errors.New("nothing was proposed, because " + why)
 	}

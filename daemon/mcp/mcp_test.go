@@ -534,3 +534,14 @@ func TestReplyNamesTheOwnersStopIfThatSellsFirst(t *testing.T) {
 	r.tick(1)
 	r.expect("get_proposal", `{"id": "low"}`, `"stop":"97"`, "The stop that sells first is now 97 USD, not 50 USD.")
 }
+
+func TestProposalDuringAStartIsCheckedAndQueued(t *testing.T) {
+	r := newRig(t)
+	r.status.Store(&report.Status{Market: "ETH/USD", Recovered: &report.Recovered{Held: true, LastPrice: "100"}})
+	r.expect("propose", `{"want": "keep", "id": "a", "why": "x", "stop": 101}`, "would sell the position at once")
+	r.status.Store(&report.Status{Market: "ETH/USD", Recovered: &report.Recovered{}})
+	r.expect("propose", `{"want": "long", "id": "b", "why": "x"}`, `"outcome":"pending"`, "The agent is starting")
+	r.expect("propose", `{"want": "long", "id": "b", "why": "x"}`, "error: ", "has seen the id before")
+	r.tick(1)
+	r.expect("get_proposal", `{"id": "b"}`, `"outcome":"ordered"`)
+}

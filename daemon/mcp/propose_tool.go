@@ -93,11 +93,11 @@ func (in *proposeInput) checkFlat() error {
 
 // checkHeld refuses a long that tries to resize the open position, and any stop or target that
 // would sell it at once.
-func (in *proposeInput) checkHeld(s *report.Status) error {
-	if in.Want == core.Flat || s.Report.Position.Cost == "" {
+func (in *proposeInput) checkHeld(market string, held bool, lastPrice string) error {
+	if in.Want == core.Flat || !held {
 		return nil
 	}
-	price, _ := strconv.ParseFloat(s.Price.Value, 64) // 0 if it is unknown
+	price, _ := strconv.ParseFloat(lastPrice, 64) // 0 if it is unknown
 	stop, _ := in.Stop.(float64)
 	target, _ := in.Target.(float64)
 	switch {
@@ -110,7 +110,7 @@ func (in *proposeInput) checkHeld(s *report.Status) error {
 	case price > 0 && (stop >= price || target > 0 && target <= price):
 		return fmt.Errorf("nothing was proposed, because the price of %s has reached that stop or target, which "+
 			"would sell the position at once. To sell everything now, propose flat",
-			explain.UnitsOf(s.Market).Price(s.Price.Value))
+			explain.UnitsOf(market).Price(lastPrice))
 	}
 	return nil
 }
@@ -336,6 +336,9 @@ func (a *agent) submit(ctx context.Context, in *proposeInput) (*proposal, error)
 		return nil, err
 	}
 	s, h, notCurrent := a.current(ctx, allTicks)
+	if s != nil && s.Recovered != nil {
+		return a.submitDuringStart(ctx, in, s)
+	}
 	if notCurrent == nil {
 		if !h.Agent.Inbox {
 			return nil, errNoInbox
@@ -344,7 +347,8 @@ func (a *agent) submit(ctx context.Context, in *proposeInput) (*proposal, error)
 			a.addOwnersLimits(ctx, p)
 			return repeated(p, in)
 		}
-		if err := cmp.Or(in.checkHeld(s), in.checkWorth(s)); err != nil {
+		held := s.Report.Position.Cost != ""
+		if err := cmp.Or(in.checkHeld(s.Market, held, s.Price.Value), in.checkWorth(s)); err != nil {
 			return nil, err
 		}
 		if p := in.knownDenial(s); p != nil {
@@ -371,6 +375,25 @@ func (a *agent) submit(ctx context.Context, in *proposeInput) (*proposal, error)
 	}
 	a.addOwnersLimits(ctx, p)
 	return p, nil
+}
+
+// submitDuringStart queues a proposal for the first tick, which may have to wait for the exchange.
+func (a *agent) submitDuringStart(ctx context.Context, in *proposeInput, s *report.Status) (*proposal, error) {
+	if err := cmp.Or(in.checkHeld(s.Market, s.Recovered.Held, s.Recovered.LastPrice), in.checkWorth(s)); err != nil {
+		return nil, err
+	}
+	r, err := a.push(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	if r.Duplicate {
+		return nil, undecided(r, errors.New("the agent is starting. Call get_proposal in a minute"))
+	}
+	return &proposal{
+		ID: in.ID, Want: in.Want, Outcome: pending, Tick: r.Tick,
+		Message: "The agent is starting. It has saved this proposal, and decides on it as soon as it has started. " +
+			"Do not propose it again, but call get_proposal in a minute.",
+	}, nil
 }
 
 // repeated returns the decision on the first proposal with the ID of in. It fails if their Want
