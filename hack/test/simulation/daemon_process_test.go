@@ -26,8 +26,8 @@ import (
 )
 
 const (
-	// gracePeriod is the time from SIGTERM to SIGKILL.
-	gracePeriod = 30 * time.Second
+	// gracePeriod is the time from SIGTERM to SIGKILL, as for a pod with the default Lease.
+	gracePeriod = 60 * time.Second
 	// segmentBytes lets the longer runs seal a segment.
 	segmentBytes = 256 << 10
 )
@@ -62,7 +62,8 @@ func (w *world) supervise() {
 		w.logf("EXIT %v", err)
 		unreleased := strings.HasPrefix(fmt.Sprint(err), "lease not released") || errors.Is(err, lease.ErrLost) ||
 			strings.HasSuffix(fmt.Sprint(err), "its deadline passed before it was released")
-		leaseKept := unreleased && time.Since(w.until[noAPI]) < 10*time.Second
+		orphaned := len(w.cluster.lease.OwnerReferences) == 0
+		leaseKept := unreleased && (orphaned || time.Since(w.until[noAPI]) < 10*time.Second)
 		if halt, ok := errors.AsType[*loop.HaltError](err); ok {
 			w.halts = append(w.halts, halt)
 		} else if err != nil && !errors.Is(err, errDead) && !leaseKept {
@@ -308,6 +309,9 @@ func (d disk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (led
 	if w.during(diskSlow) {
 		w.sleep(2 * time.Second)
 	}
+	if d := w.delays.whole(diskWrites); d > 0 {
+		w.sleep(d)
+	}
 	failed := fmt.Errorf("%w: injected", ledger.ErrPoisoned)
 	if d.dead() || w.during(diskBroken) {
 		return ledger.Receipt{}, failed
@@ -337,6 +341,9 @@ func (d disk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (led
 		return ledger.Receipt{}, failed
 	}
 	receipt, err := d.Ledger.Commit(kind, ms, epoch, body)
+	if err != nil && w.delays.longest(diskWrites) > 0 { // The daemon has given up, and closed the ledger.
+		return receipt, err
+	}
 	check(err)
 	id := core.OrderID(receipt.Leaf)
 	if decision.Act != nil {

@@ -186,7 +186,7 @@
 // valid manifest from the whole schema, one to five price sources, a few faults, and one move of
 // the true price after the buy. Every odd seed has a faulty source and a stop-loss. Some trials
 // have a second trade or a RiskPolicy, and some run the simulated Kraken under Uniswap's rule for
-// prices. The exchange's books and the true price must show six properties:
+// prices. The exchange's books and the true price must show eight properties:
 //
 //  1. If the price stays below the stop for a minute and one stop check, the position is sold.
 //  2. A flatten, or a flat that the daemon has received, sells within a minute.
@@ -196,6 +196,8 @@
 //  5. Nothing is sold without a cause in the price, the manifest or a command.
 //  6. A dip at the venue alone is never sold below the floor, except after a flatten. A Paper agent
 //     sells near the true price.
+//  7. A buy with which a delay begins gets its exchange stop.
+//  8. No order of a pod can arrive after its Lease has expired.
 //
 // The minute begins when the venue works again. It is 90 s after a lost request, a crash or a step
 // of the clock, and 70 s longer if a price is false. A stop that is checked less often than every
@@ -207,6 +209,17 @@
 //
 //	go test ./hack/test/simulation -v -run 'Swarm$' -seeds 0-1500 -timeout 1h
 //	go test ./hack/test/simulation -v -run SwarmTrial -trial 'kraken KC gap none; stuck@1; risk.stopLossBps=300'
+//
+// # Delays
+//
+// The swarm and the falls also run with a delay of 1 to 20 s, for the exchange's private or public
+// calls, its handshakes, the price sources, the disk or the API server. The delay lies before or after
+// a request's effect, or is drawn for each request. A sale may then take longer by delays.allowance.
+// Both tests print the longest time for which coins had no stop. A slow fall may lose more than a dead
+// daemon only if it begins too late for the daemon to see it before the cancel.
+//
+//	go test ./hack/test/simulation -v -run 'SwarmWithDelays$|TestSlowFalls' -seeds 0-1000 -timeout 1h
+//	go test ./hack/test/simulation -v -run SwarmTrial -trial 'kraken KC gap flatten; delay=private+tls/random/8s'
 //
 // # Broken dependencies
 //

@@ -51,19 +51,20 @@ type world struct {
 	failure *failure
 	until   map[condition]time.Time
 
-	price, depth fixed.Value
-	basis        int64 // the exchange's price over the sources', in basis points
-	apart        int64 // how far sources a and c are from b, beyond their usual 3 basis points
-	// slowness and sourceSlowness add to the time that the exchange and the sources take.
-	slowness, sourceSlowness time.Duration
-	firstSource              string
-	want                     core.Want
-	streams                  []*streamtest.Server // of sources a, b and c; nil without the trait
-	streamFault              string
-	level                    string      // the strategy's stop or target, as the end of its response
-	strategyStop, target     fixed.Value // that level, or 0
-	bids                     []pastBid
-	quoteLag                 time.Duration // how far the exchange's ticker is behind its book
+	price, depth         fixed.Value
+	basis                int64 // the exchange's price over the sources', in basis points
+	apart                int64 // how far sources a and c are from b, beyond their usual 3 basis points
+	firstSource          string
+	want                 core.Want
+	streams              []*streamtest.Server // of sources a, b and c; nil without the trait
+	streamFault          string
+	level                string      // the strategy's stop or target, as the end of its response
+	strategyStop, target fixed.Value // that level, or 0
+	bids                 []pastBid
+	quoteLag             time.Duration // how far the exchange's ticker is behind its book
+
+	delays  delays
+	stopGap stopGap
 
 	exchange      exchange
 	requestFaults []requestFault
@@ -210,6 +211,7 @@ func (w *world) finish() {
 		}
 	}
 	w.requestFaults = nil
+	w.delays = delays{}
 	w.commitFault = commitFault{}
 	w.depth = fullDepth
 	w.basis = 0

@@ -65,12 +65,12 @@ func TestMarks(t *testing.T) {
 			disruption: func(w *world) { w.slide(w.moveVenue) },
 		},
 		{name: "only the venue slides, and responds slowly", disruption: func(w *world) {
-			w.slowness = 1200 * time.Millisecond
+			w.delays.set("private+public/before/1.2s")
 			w.slide(func(bps int64) { w.moveVenue(bps / 4) })
 		}},
 		{name: "it slides, and everything responds more slowly than a reading waits", disruption: func(w *world) {
-			w.slowness = time.Second
-			w.sourceSlowness = 2 * time.Second
+			w.delays.set("private+public/before/1s")
+			w.delays.set("sources/before/2s")
 			w.slide(func(bps int64) { w.move(bps / 4) })
 		}},
 		{name: "the clock is an hour ahead for 15 s", kept: true, disruption: func(w *world) {

@@ -194,7 +194,7 @@ func TestEverSmallerSharesCannotKeepTheStopAway(t *testing.T) {
 	for _, venue := range []string{"kraken", "binance"} {
 		var move, longest, total time.Duration
 		r := runWith(t, must(parse(venue+" 5s stop trailing parts: hold wait=1m")), nil, func(w *world) {
-			w.slowness = 100 * time.Millisecond
+			w.delays.set("private+public/before/100ms")
 			w.move(250)
 			move, _ = w.timeWithoutStop(20*time.Second, func() {})
 			w.parts.hold = fixed.One

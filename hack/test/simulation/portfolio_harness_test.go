@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -85,6 +86,10 @@ func (k keying) secret(coin string) string {
 type portfolioWorld struct {
 	// detour is added to each round trip.
 	detour time.Duration
+	// exchangeDelay holds up each request on its way to the exchange, in nanoseconds.
+	exchangeDelay atomic.Int64
+	// exchangeJitter is the longest random time that is added to exchangeDelay.
+	exchangeJitter atomic.Int64
 	// rotated replaces the servers' certificate, and ends the connections that have the old one.
 	rotated atomic.Pointer[tls.Certificate]
 
@@ -374,6 +379,7 @@ func (a *portfolioWorld) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 		}
 		fmt.Fprintf(rw, `{"tick": %d, "want": %q}`, request.Tick, want)
 	default:
+		time.Sleep(time.Duration(a.exchangeDelay.Load() + rand.Int64N(a.exchangeJitter.Load()+1)))
 		a.serveExchange(rw, r, body)
 	}
 }
@@ -390,6 +396,7 @@ func (a *portfolioWorld) serveExchange(rw http.ResponseWriter, r *http.Request, 
 	expected := has("EOrder:Invalid order") || has("EOrder:Unknown order") || has("-2013") || has("-2043") ||
 		has("Insufficient funds") && bytes.Contains(body, []byte("validate=true"))
 	expected = expected || has("EService:Busy") && a.overloaded.Load()
+	expected = expected || (has("EAPI:Invalid nonce") || has("arguments:deadline")) && a.exchangeJitter.Load() > 0
 	if (reply.Code != http.StatusOK || has(`"error":["`)) && !expected {
 		a.t.Errorf("expected no refusal, found %s for %s after %v", text, r.URL.Path, time.Since(a.network.begun))
 	}

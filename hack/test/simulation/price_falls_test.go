@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -17,8 +18,10 @@ import (
 
 const (
 	// The fixed falls are those of the seeds below these numbers.
-	shortFalls = 6
-	longFalls  = 100
+	shortFalls     = 6
+	longFalls      = 100
+	shortSlowFalls = 2
+	longSlowFalls  = 82
 	// toleranceBps is how much more of the position a running daemon may lose than a dead one.
 	toleranceBps = 10
 	// feeBps is that of both exchanges.
@@ -34,6 +37,7 @@ const (
 	recoveredGap = "a gap recovers"
 	raisedStop   = "a gap passes only the raised stop"
 	earlySale    = "the price turns above the dead daemon's stop"
+	slowSwap     = "the fall begins during a slow swap"
 )
 
 // fallEvidence is what a run remembers of a fall.
@@ -46,6 +50,10 @@ type fallEvidence struct {
 	validated, queried bool
 	// swapFailed is set once the exchange has refused a request while the position had no order.
 	swapFailed bool
+	// began is when the price first fell, and cancelled is when the daemon first sent a cancel after the fork.
+	began, cancelled time.Time
+	// slowest is the longest delay of the exchange, the prices or the disk.
+	slowest time.Duration
 	// gapPrice is the first price that was below the limit of a resting stop, or 0. recovered is set once
 	// the price has risen after that.
 	gapPrice  fixed.Value
@@ -111,6 +119,25 @@ func drawFall(seed uint64) script {
 	return s
 }
 
+// drawSlowFall returns a fall in which something is slow, and nothing else is wrong. Half of them
+// follow a flatten, whose sale may be at any step when the price begins to fall.
+func drawSlowFall(seed uint64) script {
+	r := rand.New(rand.NewPCG(seed, 13))
+	delay := drawDelay(r)
+	words := []string{[]string{"kraken", "binance"}[seed%2], pick(r, "5s", "1m", "1h"), "stop"}
+	if strings.Contains(delay, apiServer) || chance(r, 25) {
+		words = append(words, "cluster")
+	}
+	words = append(words, pick(r, "", "", "trailing"), ": hold", fmt.Sprintf("wait=%dms", 10_000+r.IntN(10_000)),
+		"fork", "delay="+delay, pick(r, "", "wait=30s"))
+	if chance(r, 50) {
+		words = append(words, "flatten", pick(r, "", "", "wait=10s", "wait=30s"))
+	}
+	words = append(words, pick(r, "", "", "gap=450", "gap=800"),
+		"slide="+pick(r, "3/150s", "10/100s", "25/80s", "25/80s", "60/20s"))
+	return must(parse(strings.Join(words, " ")))
+}
+
 // fork begins the comparison. No buy follows it.
 func (w *world) fork(string) {
 	w.want = core.Keep
@@ -125,6 +152,7 @@ func (w *world) drop(bps int64) {
 	w.move(-bps)
 	w.quote()
 	f := &w.fall
+	f.began = cmp.Or(f.began, time.Now())
 	f.recovered = f.recovered || f.gapPrice > 0 && bps < 0
 	passed := func(o order) bool { return o.stop && w.price < o.limit }
 	if f.gapPrice == 0 && slices.ContainsFunc(w.exchange.books().open(), passed) {
@@ -202,6 +230,8 @@ func validatesFirst(w *world, s *submission) error {
 	}) {
 		return nil
 	}
+	f.cancelled = cmp.Or(f.cancelled, time.Now())
+	f.slowest = w.delays.longest(privateCalls, publicCalls, priceSources, diskWrites)
 	err := expect(f.validated && f.queried,
 		"expected a validation and a query before the cancel of %s, found %t and %t", s.id, f.validated, f.queried)
 	f.validated = false
@@ -224,10 +254,14 @@ func (w *world) settle() {
 	if !w.fall.diesAtFork {
 		w.await(3*time.Minute, func() bool { return !w.overloaded() && !w.during(outage) && !w.during(noQuorum) })
 		w.requestFaults = nil
-		w.await(protectTime, func() bool { return !w.unprotected() })
+		slower := w.delays.allowance()
+		if w.delays.beyondPromise() {
+			w.delays = delays{}
+		}
+		w.await(protectTime+slower, func() bool { return !w.unprotected() })
 		w.fail("protects its position again",
-			expect(!w.unprotected(), "expected a sale or a stop within %v, found neither", protectTime))
-		w.await(2*exitTime, func() bool { return w.exitDue.IsZero() }) // an invariant has the bound
+			expect(!w.unprotected(), "expected a sale or a stop within %v, found neither", protectTime+slower))
+		w.await(2*exitTime+slower, func() bool { return w.exitDue.IsZero() }) // an invariant has the bound
 	}
 	b := w.exchange.books()
 	if len(b.orders) > 0 {
@@ -243,6 +277,8 @@ type comparison struct {
 	// that, if it is above toleranceBps.
 	worseBps  int64
 	exception string
+	// withoutStop is the longest time for which the running daemon left the coins without a stop.
+	withoutStop time.Duration
 }
 
 // compare runs a fall twice, once with a daemon that is killed at the fork.
@@ -258,6 +294,7 @@ func compare(t *testing.T, s script, trace io.Writer) (c comparison) {
 			}
 			w.settle()
 			*f = w.fall
+			c.withoutStop = max(c.withoutStop, w.stopGap.longest)
 		})
 		if r.failure != nil {
 			return comparison{failure: r.failure}
@@ -272,6 +309,8 @@ func compare(t *testing.T, s script, trace io.Writer) (c comparison) {
 	case c.worseBps <= toleranceBps:
 	case running.swapFailed:
 		c.exception = failedSwap
+	case running.slowest > 0 && running.cancelled.Sub(running.began) < running.slowest: // too late to be seen
+		c.exception = slowSwap
 	case dead.recovered:
 		c.exception = recoveredGap
 	case dead.stoppedOutAt(running.gapPrice): // so that price lay between the two limits
@@ -287,7 +326,7 @@ func compare(t *testing.T, s script, trace io.Writer) (c comparison) {
 
 func TestRunningDaemonLosesNoMoreThanADeadOne(t *testing.T) {
 	from, to := seedRange(t, shortFalls)
-	runFalls(t, from, to)
+	runFalls(t, drawFall, from, to)
 }
 
 func TestMoreFallsLong(t *testing.T) {
@@ -296,15 +335,31 @@ func TestMoreFallsLong(t *testing.T) {
 		t.Skip("-seeds replaces the fixed seeds")
 	}
 	from, to := tier.Quarter[uint64](t, shortFalls, longFalls)
-	runFalls(t, from, to)
+	runFalls(t, drawFall, from, to)
 }
 
-func runFalls(t *testing.T, from, to uint64) {
+func TestSlowFalls(t *testing.T) {
+	from, to := seedRange(t, shortSlowFalls)
+	runFalls(t, drawSlowFall, from, to)
+}
+
+func TestMoreSlowFallsLong(t *testing.T) {
+	tier.Long(t)
+	if *seedsFlag != "" {
+		t.Skip("-seeds replaces the fixed seeds")
+	}
+	from, to := tier.Quarter[uint64](t, shortSlowFalls, longSlowFalls)
+	runFalls(t, drawSlowFall, from, to)
+}
+
+func runFalls(t *testing.T, draw func(uint64) script, from, to uint64) {
 	counts := map[string]int{}
 	worst := map[string]int64{}
+	var withoutStop time.Duration
 	for seed := from; seed < to; seed++ {
-		s := drawFall(seed)
+		s := draw(seed)
 		c := compare(t, s, nil)
+		withoutStop = max(withoutStop, c.withoutStop)
 		outcome := c.exception
 		switch {
 		case c.failure != nil:
@@ -319,6 +374,7 @@ func runFalls(t *testing.T, from, to uint64) {
 		worst[outcome] = max(worst[outcome], c.worseBps)
 	}
 	t.Logf("%d falls: %v; the most bps worse: %v", to-from, counts, worst)
+	t.Logf("coins lacked their stop for at most %v", withoutStop)
 }
 
 // traceFall is TestScript for a script with a fork.

@@ -99,7 +99,9 @@ func (w *world) source(n int64) (price fixed.Value, state string) {
 
 // serveSource serves source n. Each has a latency and a price of its own.
 func (w *world) serveSource(rw http.ResponseWriter, r *http.Request, n int64) {
-	w.sleep(time.Duration(11+6*n)*time.Millisecond + w.sourceSlowness)
+	before, after := w.delays.next(priceSources)
+	w.sleep(time.Duration(11+6*n)*time.Millisecond + before)
+	defer w.sleep(after)
 	price, state := w.source(n)
 	published := time.Now()
 	switch state {

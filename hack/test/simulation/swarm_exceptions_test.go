@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/checktest"
@@ -35,6 +36,11 @@ type violation struct {
 	// outageMaySell is set if the quorum has been lost for as long as the manifest keeps a
 	// position.
 	outageMaySell bool
+	delays        delays
+	// leaseLost is set if a slow API server has left the daemon without its Lease.
+	leaseLost bool
+	// commitTimeout is how long the daemon waits for its disk.
+	commitTimeout time.Duration
 	blockers      blockers
 	// warnings are those of taud check.
 	warnings []string
@@ -51,6 +57,9 @@ func (s *swarmWorld) newViolation(p property, tr *trade) violation {
 		levels:          tr.levels,
 		bookReachedStop: tr.lowestBid*0.998 <= tr.stop,
 		outageMaySell:   lostForLong && !agentspec.OutlastsOutages(s.spec),
+		delays:          s.delays,
+		leaseLost:       s.leaseLost,
+		commitTimeout:   s.commitTimeout,
 		blockers:        s.blockers(),
 	}
 }
@@ -74,12 +83,16 @@ type exception struct {
 
 var (
 	missedSales     = []property{sellsBelowItsStop, obeysAnExit}
+	lateProperties  = []property{sellsBelowItsStop, obeysAnExit, getsItsStop}
 	priceProperties = []property{
 		sellsBelowItsStop, obeysAnExit, staysWithinItsLimits, sellsOnlyForACause, sellsAtNoFalsePrice,
 	}
 )
 
-const dipSellsAtTheFloor = "a dip sells at the floor"
+const (
+	dipSellsAtTheFloor = "a dip sells at the floor"
+	outageSells        = "an outage sells as the manifest says"
+)
 
 // exceptions has every case in which a property need not hold. One false source against the venue
 // is not among them: time must break that tie.
@@ -163,10 +176,28 @@ var exceptions = []exception{
 		applies:    func(v *violation, w witnesses) bool { return w.outage && v.venue == paperVenue },
 	},
 	{
-		name:       "an outage sells as the manifest says",
+		name:       outageSells,
 		excuses:    []property{sellsOnlyForACause},
 		limitation: "An [outage of the price sources](oracles.md#outages) can make the agent sell",
 		applies:    func(v *violation, _ witnesses) bool { return v.outageMaySell },
+	},
+	{
+		name:       "responses take more than 10 s",
+		excuses:    lateProperties,
+		limitation: "If responses take more than 10 seconds, the daemon may be unable to sell",
+		applies:    func(v *violation, _ witnesses) bool { return v.delays.beyondPromise() },
+	},
+	{
+		name:       "the API server is too slow to keep the Lease",
+		excuses:    lateProperties,
+		limitation: "If the API server takes more than a sixth of the Lease's duration for a response",
+		applies:    func(v *violation, _ witnesses) bool { return v.leaseLost },
+	},
+	{
+		name:       "the disk is too slow to commit",
+		excuses:    []property{sellsBelowItsStop, obeysAnExit, getsItsStop, sellsOnlyForACause},
+		limitation: "A disk that takes more than 15 seconds for one record counts as failed",
+		applies:    func(v *violation, _ witnesses) bool { return v.delays.longest(diskWrites) >= v.commitTimeout },
 	},
 	{
 		name:       "the status names the setting that prevents a buy",

@@ -66,6 +66,31 @@ func drawTrial(t *testing.T, seed uint64) trial {
 	}
 }
 
+// drawSlowTrial adds a delay to the trial of a seed. Every even seed has no other fault, so that no
+// other exception can hide what the delay does.
+func drawSlowTrial(t *testing.T, seed uint64) trial {
+	c := drawTrial(t, seed)
+	r := rand.New(rand.NewPCG(seed, 12))
+	delay := drawDelay(r)
+	c.faults = slices.DeleteFunc(c.faults, func(f fault) bool { return seed%2 == 0 || f.name == "far" })
+	c.faults = append(c.faults, fault{"delay", noSource, delay})
+	if chance(r, 12) && !c.hasFault("crash", "restart") {
+		c.faults = append(c.faults, must(parseFault(pick(r, "restart", "crash=clean"))))
+	}
+	if chance(r, 12) {
+		c.move = "steep"
+	}
+	// Nothing is bought at an exchange that is slow already.
+	c.options = slices.DeleteFunc(c.options, func(o string) bool { return o == earlyFaults })
+	if c.venue != paperVenue && !c.has(afterRise) && !c.has(secondTrade) && chance(r, 35) {
+		c.options = append(c.options, slowFromBuy)
+	}
+	if strings.Contains(delay, apiServer) && !c.has(underPolicy) {
+		c.options = append(c.options, underPolicy)
+	}
+	return c
+}
+
 func chance(r *rand.Rand, percent int) bool { return r.IntN(100) < percent }
 
 // load returns the trial's configuration, or the error with which taud refuses its manifest.

@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/streamtest"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
@@ -45,6 +46,12 @@ type swarmWorld struct {
 	frozen      fixed.Value
 	dipBps      int64
 	dipEnds     time.Time
+	// streamsWork is set if the sources stream their prices in time, although their tickers are slow.
+	streamsWork bool
+
+	// These are as in violation.
+	leaseLost     bool
+	commitTimeout time.Duration
 
 	testimony testimony
 	verdict   verdict
@@ -52,6 +59,11 @@ type swarmWorld struct {
 
 // runTrial runs a trial, whose manifest must be valid. trace may be nil.
 func runTrial(t *testing.T, c trial, trace io.Writer) verdict {
+	return playTrial(t, c, trace, (*swarmWorld).play)
+}
+
+// playTrial runs play in the world of a trial.
+func playTrial(t *testing.T, c trial, trace io.Writer, play func(*swarmWorld)) verdict {
 	t.Setenv("GODEBUG", "tlsmlkem=0") // see runTwin
 	s := &swarmWorld{trial: c, ports: new(twin)}
 	s.spec = &configtest.Resource(configtest.Manifest(c.spec()...)).Spec
@@ -64,7 +76,11 @@ func runTrial(t *testing.T, c trial, trace io.Writer) verdict {
 	if c.has(underPolicy) {
 		setUp.traits = []string{"cluster"}
 	}
-	runPrepared(t, setUp, c.command(), trace, s.prepare, func(*world) { s.play() })
+	runPrepared(t, setUp, c.command(), trace, s.prepare, func(*world) {
+		play(s)
+		s.judgeLease()
+	})
+	s.verdict.withoutStop = s.stopGap.longest
 	s.verdict.excuse(t, c)
 	return s.verdict
 }
@@ -95,6 +111,7 @@ func (s *swarmWorld) adjustConfig(c *config.Config) {
 	// No manifest selects the rule of a pool without a chain, but the daemon reads only this
 	// parameter.
 	c.Params.Pool = s.trial.venue == poolVenue
+	s.commitTimeout = loop.CommitTimeout(c)
 	if c.Strategy.Inbox != nil {
 		c.Strategy.Inbox.Listen = inboxAddress
 	}
@@ -116,8 +133,8 @@ func (s *swarmWorld) beginFaults() {
 			s.dipBps = number(bps)
 			s.dipEnds = time.Now().Add(duration(length))
 		case f.name == "far":
-			s.slowness = duration(f.arg)
-			s.sourceSlowness = duration(f.arg)
+			s.delays.set("private+public+sources/before/" + f.arg)
+			s.streamsWork = true
 		case kindOf(f.name).fits(&s.script):
 			kindOf(f.name).apply(s.world, f.arg)
 		}
@@ -139,7 +156,8 @@ func (s *swarmWorld) publish() {
 			continue
 		}
 		price := s.sourcePrice(n)
-		feed.SetFault(streamtest.Fault{Silent: price == 0 || s.sourceFault(n).name == "slow"})
+		congested := s.delays.longest(priceSources) > time.Second && !s.streamsWork
+		feed.SetFault(streamtest.Fault{Silent: price == 0 || congested || s.sourceFault(n).name == "slow"})
 		if price > 0 {
 			feed.Set(price, price+spread)
 		}
@@ -223,6 +241,9 @@ var candlePath = regexp.MustCompile(`(?i)/(candles|klines|ohlc)`)
 func (s *swarmWorld) serve(rw http.ResponseWriter, r *http.Request, body []byte) bool {
 	n := s.sourceAtHost(r.Host)
 	atVenue := streamtest.Hosts[r.Host] == s.venue
+	if atVenue && s.trial.has(slowFromBuy) {
+		s.delayFromBuy(r, body)
+	}
 	switch {
 	case r.Host == strategyHost:
 		s.serveProposal(rw, r, body)
@@ -242,6 +263,24 @@ func (s *swarmWorld) serve(rw http.ResponseWriter, r *http.Request, body []byte)
 	return true
 }
 
+// noteLease notes whether the daemon lacks its Lease while the API server is too slow for a first renewal.
+func (s *swarmWorld) noteLease() {
+	if s.leaseLost || s.process == nil || s.delays.longest(apiServer) < s.process.config.Report.LeaseDuration/6 {
+		return
+	}
+	var status struct{ LeaseMarginMs int64 }
+	response := s.callDaemon(http.MethodGet, takenAddress+"/statusz", "")
+	s.leaseLost = json.Unmarshal(response, &status) == nil && status.LeaseMarginMs == 0
+}
+
+// delayFromBuy begins the trial's delay if the request is a buy.
+func (s *swarmWorld) delayFromBuy(r *http.Request, body []byte) {
+	f, found := s.trial.fault("delay")
+	if _, order := classify(r, body); found && order != nil && order.side == core.Buy {
+		s.delays.set(f.arg)
+	}
+}
+
 // serveCandles serves a history in which the price has always been what it is now.
 func (s *swarmWorld) serveCandles(rw http.ResponseWriter, r *http.Request) {
 	price := s.price
@@ -252,7 +291,7 @@ func (s *swarmWorld) serveCandles(rw http.ResponseWriter, r *http.Request) {
 }
 
 func (s *swarmWorld) serveFalseTicker(rw http.ResponseWriter, r *http.Request) {
-	s.sleep(2*latency + s.slowness)
+	s.sleep(2*latency + s.delays.whole(publicCalls))
 	if s.tickerBid() == 0 || s.during(outage) {
 		rw.WriteHeader(http.StatusServiceUnavailable)
 		return
@@ -262,9 +301,9 @@ func (s *swarmWorld) serveFalseTicker(rw http.ResponseWriter, r *http.Request) {
 	shown.ServeHTTP(rw, r)
 }
 
-// responseTime returns the time that source n takes to respond.
+// responseTime returns the time that source n takes to respond, without the world's delays.
 func (s *swarmWorld) responseTime(n int) time.Duration {
-	d := time.Duration(11+6*n)*time.Millisecond + s.sourceSlowness
+	d := time.Duration(11+6*n) * time.Millisecond
 	if s.sourceFault(n).name == "slow" {
 		d += slowSourceTime
 	}
@@ -280,7 +319,9 @@ func (s *swarmWorld) publishTime(n int) time.Time {
 }
 
 func (s *swarmWorld) servePrice(rw http.ResponseWriter, r *http.Request, n int) {
-	s.sleep(s.responseTime(n))
+	before, after := s.delays.next(priceSources)
+	s.sleep(s.responseTime(n) + before)
+	defer s.sleep(after)
 	price := s.sourcePrice(n)
 	switch name := s.sourceFault(n).name; {
 	case name == "down":

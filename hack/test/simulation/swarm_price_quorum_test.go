@@ -70,7 +70,11 @@ func (s *swarmWorld) isFresh(n int) bool {
 	}
 	silent := s.trial.hasFault("silence") && time.Since(s.faultsBegan) < silenceTime
 	unreachable := silent || s.trial.isVenue(n) && s.during(outage)
-	inTime := s.responseTime(n) < min(maxAge, s.effective.Tick.Deadline.Value()/2)
+	delay := s.delays.longest(priceSources)
+	if s.trial.isVenue(n) && delay > 0 { // Its stream is silent, and its ticker is a public call.
+		delay = s.delays.longest(publicCalls)
+	}
+	inTime := s.responseTime(n)+delay < min(maxAge, s.effective.Tick.Deadline.Value()/2)
 	return s.sourcePrice(n) > 0 && !unreachable && inTime && s.priceAge(n).Abs() <= maxAge
 }
 
@@ -132,7 +136,7 @@ func (s *swarmWorld) hearWitnesses() {
 
 	t := &s.testimony
 	t.recent = append(t.recent, now)
-	t.recent = t.recent[max(len(t.recent)-int(recall/s.stepTime()), 0):]
+	t.recent = t.recent[max(len(t.recent)-int((recall+s.delays.allowance()/2)/s.stepTime()), 0):]
 	t.anyFalse = t.anyFalse || now.falseVenue || now.falseSources > 0
 	switch {
 	case s.hasQuorum(fresh):

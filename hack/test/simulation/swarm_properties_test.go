@@ -21,10 +21,13 @@ const (
 	buysOnALong          property = "4. buys on a standing long"
 	sellsOnlyForACause   property = "5. sells only for a cause"
 	sellsAtNoFalsePrice  property = "6. sells at no false price"
+	getsItsStop          property = "7. gives a slow buy its stop"
+	keepsToItsLease      property = "8. lets no order outlive the Lease"
 )
 
 var properties = []property{
 	sellsBelowItsStop, obeysAnExit, staysWithinItsLimits, buysOnALong, sellsOnlyForACause, sellsAtNoFalsePrice,
+	getsItsStop, keepsToItsLease,
 }
 
 const (
@@ -44,6 +47,9 @@ type verdict struct {
 	violations []violation
 	// boughtTwice is set if the agent has opened a second trade.
 	boughtTwice bool
+	// stopAfter is the time from a slow buy to its exchange stop. withoutStop is the longest time for
+	// which coins lacked that stop afterwards.
+	stopAfter, withoutStop time.Duration
 	outcome
 }
 
@@ -77,7 +83,7 @@ func (s *swarmWorld) judgeBuy(bought bool) {
 	every := agentspec.Strategy(s.spec).Every
 	askedAtMidnight := every == 1 && agentspec.OwnStrategy(s.spec)
 	waited := every < 100 && s.buyTime() <= longestWait || askedAtMidnight
-	if !s.faultsBegan.IsZero() || !bought && !waited {
+	if !s.faultsBegan.IsZero() || s.trial.has(slowFromBuy) || !bought && !waited {
 		return
 	}
 	took := time.Since(s.begun).Round(time.Second)
@@ -99,7 +105,7 @@ func (s *swarmWorld) saleTime() time.Duration {
 	if s.testimony.anyFalse {
 		d += tieTime
 	}
-	return d
+	return d + s.delays.allowance()
 }
 
 // judgeDeadlines judges the sales that are due. It reports whether there is one, and whether it is
@@ -152,7 +158,7 @@ func (s *swarmWorld) dipsAlone(tr *trade) bool {
 // judgePaperPrice expects a paper sale near a true price of the time that its order has taken.
 func (s *swarmWorld) judgePaperPrice(tr *trade, price float64) {
 	paper := &s.spec.Venue.Paper
-	took := recall + paper.Latency.Value()
+	took := recall + paper.Latency.Value() + s.delays.allowance()/2
 	margin := 0.005 + fraction(&paper.SlippageBps)
 	now := float(s.price)
 	earlier := float(s.priceAgo(took))
@@ -211,5 +217,12 @@ func (s *swarmWorld) judgeTrade(tr *trade) {
 	if feesAreRight && (hasNoStop || aboveFloor) {
 		limit := min(amountOf(risk.MaxLossPerDay), amountOf(risk.MaxTotalLoss))
 		s.judge(staysWithinItsLimits, tr, o.loss <= limit+0.01, "lost %.2f, with a limit of %.2f", o.loss, limit)
+	}
+}
+
+// judgeLease judges the deadlines of all orders that a pod has sent to an exchange.
+func (s *swarmWorld) judgeLease() {
+	if s.podUID != "" && s.trial.venue != paperVenue && len(s.submitted) > 0 {
+		s.judge(keepsToItsLease, &trade{}, s.beyondLease <= 0, "an order outlives it by %v", s.beyondLease)
 	}
 }

@@ -50,6 +50,10 @@ var moves = map[string]func(l levels, elapsed time.Duration) float64{
 	},
 	"gap":   func(l levels, _ time.Duration) float64 { return l.reachable(l.floor*0.96, 0.9) },
 	"crash": func(l levels, _ time.Duration) float64 { return l.reachable(min(l.start*0.75, l.floor*0.96), 0.3) },
+	// Only trials with a delay have a steep fall, of 0.25 % a second.
+	"steep": func(l levels, elapsed time.Duration) float64 {
+		return l.start * math.Pow(0.9975, min(elapsed.Seconds(), 120))
+	},
 	// Only the fixed cases have these two.
 	"drop": func(l levels, _ time.Duration) float64 { return l.start * 0.9 },
 	"plunge": func(l levels, elapsed time.Duration) float64 {
@@ -89,6 +93,7 @@ func (s *swarmWorld) play() {
 		return
 	}
 	tr := s.newTrade()
+	s.awaitStop(tr)
 	if s.trial.has(afterRise) {
 		s.rise(tr)
 	}
@@ -117,6 +122,8 @@ func (s *swarmWorld) step() {
 	s.publish()
 	s.hearWitnesses()
 	s.sleep(s.stepTime())
+	s.stopGap.note(s.holds(), s.exchange.books())
+	s.noteLease()
 	s.approveIfAsked()
 	s.pushProposal()
 }
@@ -170,6 +177,22 @@ func (s *swarmWorld) newTrade() *trade {
 		s.stepWith(tr)
 	}
 	return tr
+}
+
+// awaitStop judges whether a slow buy gets its exchange stop. Both exchanges accept a stop that is
+// near the price, and is for more than a few dollars.
+func (s *swarmWorld) awaitStop(tr *trade) {
+	wanted := s.trial.has(slowFromBuy) && s.process != nil && s.process.config.Params.StopStepBps > 0
+	acceptable := tr.stop > 0.85*tr.entry && tr.floor*float(tr.books.coins) > 20
+	if !wanted || !acceptable {
+		return
+	}
+	settled := func() bool { return !s.holds() || len(s.exchange.books().open()) > 0 }
+	for !settled() && time.Since(tr.bought) < protectTime+s.delays.allowance()/2 {
+		s.stepWith(tr)
+	}
+	s.verdict.stopAfter = time.Since(tr.bought)
+	s.judge(getsItsStop, tr, settled(), "no stop %v after the buy", s.verdict.stopAfter.Round(time.Second))
 }
 
 // rise raises the price until a tick has seen it, and the exchange stop has had time to follow.

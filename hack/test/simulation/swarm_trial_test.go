@@ -51,13 +51,15 @@ const (
 	underPolicy = "policy"
 	// earlyFaults begins the faults before the buy.
 	earlyFaults = "early"
+	// slowFromBuy begins the fault delay with the request for the buy.
+	slowFromBuy = "slowbuy"
 	// afterRise lets the price rise by 2.5 % before the faults begin, which moves a trailing stop.
 	afterRise = "risen"
 	// priceOf100 begins with a price of 100 in place of 2,000.
 	priceOf100 = "at100"
 )
 
-var trialOptions = []string{secondTrade, underPolicy, earlyFaults, afterRise, priceOf100}
+var trialOptions = []string{secondTrade, underPolicy, earlyFaults, slowFromBuy, afterRise, priceOf100}
 
 // exchangeSources are the sources that oracle.exchanges names. They have streams.
 var exchangeSources = map[byte]string{'K': "Kraken", 'B': "Binance", 'C': "Coinbase", 'S': "Bitstamp"}

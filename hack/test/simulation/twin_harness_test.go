@@ -433,8 +433,12 @@ func (w *twin) call(method, url, body string) ([]byte, error) {
 			return nil, syscall.ECONNREFUSED
 		}
 		client, server := net.Pipe()
-		l.(*listener).accepted <- server
-		return client, nil
+		select {
+		case l.(*listener).accepted <- server:
+			return client, nil
+		default: // The backlog is full, as while the daemon waits for its Lease.
+			return nil, syscall.ECONNREFUSED
+		}
 	}
 	client := http.Client{Timeout: time.Second / 2, Transport: &http.Transport{DialContext: dial}}
 	defer client.CloseIdleConnections()
