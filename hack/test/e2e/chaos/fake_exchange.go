@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -51,6 +52,8 @@ type order struct {
 type account struct {
 	url     string // of the exchange
 	service string // URL of the price sources and of a strategy
+
+	delay atomic.Int64 // of each request on its way to the exchange, in nanoseconds
 
 	mu       sync.Mutex
 	exchange *krakentest.Server
@@ -104,6 +107,7 @@ func (a *account) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		return // the caller is gone
 	}
+	time.Sleep(time.Duration(a.delay.Load()))
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.away {

@@ -83,6 +83,10 @@ var groups = []group{
 			{name: "another resource takes the account", few: true, volume: ownCopy, ends: halts, do: passAccount},
 			movable(round{name: "a standby takes over after an unarchived sale", few: true,
 				do: withoutStore(all(sells, failsOver)), last: all(bookedOnce, leavesClaims(2))}),
+			movable(round{name: "a standby takes over during a slow sale", few: true,
+				first: beginSlowSale(5 * time.Second), do: restoresItself, last: soldOnce}),
+			movable(round{name: "a standby finishes a slow sale",
+				do: all(slowGap(8*time.Second), restoresItself), last: soldOnce}),
 		},
 	}, {
 		name: "nothing happens to the cluster",
@@ -330,6 +334,42 @@ func exchangeAway(d time.Duration, do action) action {
 		defer a.account.setAway(false)
 		return all(do, sleep(d))(a, ctx)
 	}
+}
+
+// slowGap holds up each further request to the exchange, and drops the price below the stop order's limit.
+func slowGap(delay time.Duration) action {
+	return func(a *agent, _ context.Context) error {
+		a.account.delay.Store(int64(delay))
+		a.account.fall(8 * fixed.One)
+		return nil
+	}
+}
+
+// beginSlowSale lets the price crash at a slow exchange, and returns once the agent has cancelled its stop.
+func beginSlowSale(delay time.Duration) action {
+	return all(slowGap(delay), func(a *agent, ctx context.Context) error {
+		return wait(ctx, 2*time.Minute, "the cancel of the stop", func() bool {
+			return len(a.account.exchange.Stops()) == 0
+		})
+	})
+}
+
+// soldOnce waits until the current ledger has the sale, and checks that the exchange's books have no other.
+func soldOnce(a *agent, ctx context.Context) error {
+	booked := func() bool { return bookedOnce(a, ctx) == nil }
+	if err := wait(ctx, 2*failoverBound, "a booked sale", booked); err != nil {
+		return err
+	}
+	sales := 0
+	for _, o := range a.account.exchange.Orders() {
+		if o.Side == "sell" && o.Executed > 0 {
+			sales++
+		}
+	}
+	if sales != 1 {
+		return fmt.Errorf("expected one sale, found %d", sales)
+	}
+	return nil
 }
 
 // fallThroughTheStop lowers the price by a tenth, in steps that the range of the stop-limit order

@@ -36,7 +36,7 @@ var notRun = map[string]string{
 	"make demo":         ".ci/run runs it as a tier of its own",
 	"make deploy":       "it needs a registry; hack/test/e2e/deploy runs it",
 	"make undeploy":     "the tests share one operator; hack/test/e2e/deploy runs it",
-	"make chaos":        "it takes a quarter of an hour, and make e2e runs fifteen of its rounds",
+	"make chaos":        "it takes a quarter of an hour, and make e2e runs sixteen of its rounds",
 	"make release":      "it builds for four platforms; hack/test/integration/release checks what it makes",
 	"cosign ":           "it needs cosign and a release; hack/test/integration/release verifies with a key",
 	"make docker-build": "it needs a container engine",
