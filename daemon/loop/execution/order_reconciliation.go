@@ -129,6 +129,7 @@ type Reply struct {
 	Account core.Account
 
 	fallback, open *venue.OrderStatus // nil if not queried
+	fallbackAsked  time.Duration      // by Clock.Boot
 	verification   *verification      // nil if not queried
 	listed         bool               // the order list was requested, and orders or ordersErr is set
 	orders         []venue.Listed
@@ -145,6 +146,7 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 	}
 	stopOpen := e.State.Stop() != nil && r.open.Result == core.Pending
 	if e.startup.fallback != "" && e.State.Fallback != nil && !stopOpen && !e.awaitsFallback() {
+		r.fallbackAsked = e.Clock.Boot()
 		status := e.Venue.Query(ctx, fallbackOrder(e.State.Fallback, e.State.Fallback.Qty, 0))
 		r.fallback = &status
 	}
@@ -158,11 +160,11 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 	return r
 }
 
-// awaitsFallback reports whether the venue lacks a fallback exit that may still arrive. More searches for
+// awaitsFallback reports whether an exchange lacks a fallback exit that may still arrive. More searches for
 // it would use up the rate limit that the next orders need.
 func (e *Executor) awaitsFallback() bool {
 	s := &e.startup
-	return s.notFound == s.fallback && e.Clock.Boot() <= s.until
+	return e.isExchange() && s.notFound == s.fallback && e.Clock.Boot() <= s.until
 }
 
 // Observe fetches order statuses and balances for a tick. It records nothing, so it may run
@@ -215,7 +217,7 @@ func (e *Executor) Apply(r *Reply) error {
 		}
 	}
 	if r.fallback != nil {
-		if err := e.applyFallbackStatus(*r.fallback); err != nil {
+		if err := e.applyFallbackStatus(*r.fallback, r.fallbackAsked); err != nil {
 			return err
 		}
 	}
@@ -230,8 +232,9 @@ func (e *Executor) Apply(r *Reply) error {
 
 // applyFallbackStatus records the status of a fallback exit that a previous process may have
 // submitted. The order is short-lived, so only a final status is recorded. That is deferred while a
-// buy is open, because the exit sold that buy's fills.
-func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
+// buy is open, because the exit sold that buy's fills. A slow response may describe the books as they
+// were when it was asked for, so that time decides whether "not found" is final.
+func (e *Executor) applyFallbackStatus(status venue.OrderStatus, asked time.Duration) error {
 	exit := e.State.Fallback
 	open := e.State.Open
 	if exit == nil || open != nil && open.Side == core.Buy {
@@ -243,7 +246,7 @@ func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
 		sold += int64(f.Qty)
 	}
 	switch {
-	case status.Result == core.NotFound && e.Clock.Boot() > e.startup.until:
+	case status.Result == core.NotFound && asked > e.startup.until:
 		e.startup.fallback = "" // it was never submitted
 	case status.Result == core.NotFound:
 		e.startup.notFound = exit.ID

@@ -29,9 +29,9 @@ const (
 	requestsToSell = 3
 	// requestsToProtect adds that order's status, the balances, and a new stop if the sell has missed.
 	requestsToProtect = 6
-	// checksToSecondSell is how many times as long as the checks before its cancel a sale takes, if its first
-	// sell misses.
-	checksToSecondSell = 4
+	// checksToSecondSell is how many times as long as the checks before its cancel a sale then takes, if its
+	// first sell misses.
+	checksToSecondSell = 2
 )
 
 // The reasons of rule 4.
@@ -49,6 +49,12 @@ func (e *Executor) VenueLatency() httpx.Latency {
 	return httpx.Latency{}
 }
 
+// isExchange reports whether the venue is one that this file's rule applies to.
+func (e *Executor) isExchange() bool {
+	_, ok := e.Venue.(venue.LatencyReporter)
+	return ok
+}
+
 // SellLife returns the time to live of a sell or a stop, given the one at a quick exchange.
 func (e *Executor) SellLife(usual time.Duration) time.Duration {
 	if e.VenueLatency().Slow {
@@ -59,7 +65,7 @@ func (e *Executor) SellLife(usual time.Duration) time.Duration {
 
 // longestLife is SellLife for an order of an earlier process, which may have found the exchange slow.
 func (e *Executor) longestLife(usual time.Duration) time.Duration {
-	if _, isExchange := e.Venue.(venue.LatencyReporter); isExchange {
+	if e.isExchange() {
 		return max(usual, venue.SlowLife)
 	}
 	return usual
@@ -98,7 +104,7 @@ func (e *Executor) beginSeries(
 
 // orderContext returns the context for submitting or cancelling the open intent.
 func (e *Executor) orderContext() (context.Context, context.CancelFunc) {
-	if e.State.Open.Side != core.Sell {
+	if !e.isExchange() || e.State.Open.Side != core.Sell {
 		return e.Clock.WithTimeout(context.Background(), e.orderTimeout())
 	}
 	begun := e.Clock.Boot()
@@ -142,7 +148,11 @@ func stopIsSooner(before, mark, trigger fixed.Value) bool {
 
 // mayForceAtOnce reports whether rule 5 allows another sell right after this one.
 func (e *Executor) mayForceAtOnce(sell *core.Action) bool {
-	return !sell.Forced && !sell.IsPartialExit() && e.VenueLatency().Response > 0
+	response := e.VenueLatency().Response
+	if response == 0 || sell.Forced || sell.IsPartialExit() {
+		return false
+	}
+	return e.GraceLeft() >= requestsToProtect*response // A shutdown must still be able to place a stop.
 }
 
 // repriced returns the observation of a sell with newer prices, because the sell would miss at those from

@@ -19,8 +19,8 @@ func TestStopIsSoonerOnlyInASteepFallAboveIt(t *testing.T) {
 		before, mark, trigger fixed.Value
 		want                  bool
 	}{
-		{10_100, 10_000, 9600, false},
-		{10_101, 10_000, 9600, true},
+		{10_200, 10_000, 9600, false},
+		{10_201, 10_000, 9600, true},
 		{10_010, 10_000, 9999, false},
 		{10_011, 10_000, 9999, true},
 		{11_000, 10_000, 10_000, false},

@@ -41,6 +41,8 @@ type exchange struct {
 	list   []spot.OrderReport
 	// ignoresCancel keeps the report open after a cancel.
 	ignoresCancel bool
+	// findTakes is how long the response of Find travels.
+	findTakes time.Duration
 	// fails holds the error of a method, by its name.
 	fails map[string]*spot.Error
 
@@ -133,6 +135,7 @@ func (x *exchange) Validate(_ context.Context, t spot.Terms) *spot.Error {
 
 func (x *exchange) Find(_ context.Context, l spot.Lookup) (*spot.OrderReport, *spot.Error) {
 	x.lookup = l
+	x.age += x.findTakes
 	return x.report, x.call("Find")
 }
 

@@ -243,3 +243,16 @@ func TestReportMayBeOursOnlyWithOurQuantity(t *testing.T) {
 		x.equal(string(qty), want, r.MayBe(x.sell()))
 	}
 }
+
+func TestSlowResponseFromBeforeTheListsCaughtUpProvesNoAbsence(t *testing.T) {
+	x := newExchange(t)
+	sell := x.sell()
+	x.report = nil
+	x.age = 14 * time.Second // The order has expired, but the lists may lag for another second.
+	x.findTakes = 10 * time.Second
+	for _, want := range []core.Result{core.Pending, core.NotFound} {
+		if got := x.venue.Query(t.Context(), sell); got.Result != want {
+			t.Errorf("after %v: expected %s, found %+v", x.age, want, got)
+		}
+	}
+}

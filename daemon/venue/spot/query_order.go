@@ -65,7 +65,7 @@ func (v *Venue) status(ctx context.Context, o venue.Order, need Need) venue.Orde
 	case err != nil:
 		return v.track(o, venue.OrderStatus{Result: core.Ambiguous, Reason: failed + err.Text, Replay: err.Replay})
 	case r == nil:
-		return v.track(o, v.absent(ctx, o))
+		return v.track(o, v.absent(ctx, o, asked))
 	default:
 		return v.track(o, v.settle(ctx, o, r, asked))
 	}
@@ -82,8 +82,9 @@ func inconclusive(o venue.Order, why string) venue.OrderStatus {
 }
 
 // absent returns the status of an order that the exchange does not list. It may be in flight until
-// its deadline, and then the exchange's lists may lag.
-func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
+// its deadline, and then the exchange's lists may lag. A slow response may show the lists as they were
+// when they were asked for, so both must have been over by then.
+func (v *Venue) absent(ctx context.Context, o venue.Order, asked time.Time) venue.OrderStatus {
 	const unlisted = "the exchange does not list the order"
 	if o.Expires != 0 {
 		if err := v.driver.Refresh(ctx, BeforeNotFound); err != nil {
@@ -91,7 +92,8 @@ func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
 			return venue.OrderStatus{Result: core.Ambiguous, Reason: why}
 		}
 	}
-	if left := v.lifeLeft(o) + venue.ListsLag; left > 0 {
+	if left := v.lifeLeft(o) + venue.ListsLag; left+v.now().Sub(asked) > 0 {
+		left = max(left, 0)
 		v.conclusiveAt[o.ID] = v.now().Add(left)
 		return inconclusive(o,
 			fmt.Sprintf("%s, but it may still appear within %v", unlisted, left.Round(time.Second)))
