@@ -199,24 +199,26 @@ func (c *client) private(ctx context.Context, keep reserve, method string, form 
 	if !c.shared() {
 		return c.call(ctx, keep, method, form, into)
 	}
+	order := isOrder(method, form)
 	for try := 0; ; try++ {
-		f := c.privateShared(ctx, keep, method, form, into, c.turnFor(method, form, try))
+		turn := func() time.Duration { return c.turnFor(method, order, try) }
+		f := c.privateShared(ctx, keep, method, form, into, turn)
 		if f == nil || !f.overtaken {
 			return f
 		}
 		c.withKey(func(k *Key) { k.overtakenAt = c.now() })
-		if isOrder(method, form) || try == mostRepeats {
+		if order || try == mostRepeats {
 			return f
 		}
 	}
 }
 
 // turnFor returns how long a request has the key to itself, after it was overtaken that many times.
-func (c *client) turnFor(method string, form url.Values, overtaken int) time.Duration {
+func (c *client) turnFor(method string, order bool, overtaken int) time.Duration {
 	var overtaking bool
 	c.withKey(func(k *Key) { overtaking = venue.Within(c.now(), k.overtakenAt, overtakenAge) })
 	switch {
-	case overtaken == mostRepeats, overtaking && isOrder(method, form):
+	case overtaken == mostRepeats, overtaking && order:
 		return venue.SlowTimeout
 	case costOf(method) == 0:
 		return orderTurn
@@ -226,7 +228,7 @@ func (c *client) turnFor(method string, form url.Values, overtaken int) time.Dur
 
 // privateShared calls a signed method once on a shared key, which it has to itself for at most turn.
 func (c *client) privateShared(
-	ctx context.Context, keep reserve, method string, form url.Values, into any, turn time.Duration,
+	ctx context.Context, keep reserve, method string, form url.Values, into any, turn func() time.Duration,
 ) *failure {
 	if costOf(method) == 0 {
 		return c.inTurn(ctx, turn, func() *failure {
@@ -263,8 +265,8 @@ func (c *client) privateShared(
 }
 
 // inTurn waits for exclusive use of the key, and calls send. It releases the key after longest,
-// even if send still runs.
-func (c *client) inTurn(ctx context.Context, longest time.Duration, send func() *failure) *failure {
+// even if send still runs. longest is called again at that time, because rule 9 may have extended it.
+func (c *client) inTurn(ctx context.Context, longest func() time.Duration, send func() *failure) *failure {
 	turn := c.key.turn
 	select {
 	case turn <- struct{}{}:
@@ -273,7 +275,8 @@ func (c *client) inTurn(ctx context.Context, longest time.Duration, send func() 
 	}
 	release := sync.OnceFunc(func() { <-turn })
 	defer release()
-	defer time.AfterFunc(longest, release).Stop()
+	first := longest()
+	defer time.AfterFunc(first, func() { time.AfterFunc(longest()-first, release) }).Stop()
 	return send()
 }
 

@@ -11,20 +11,52 @@ import (
 )
 
 func TestTurnEndsDespiteAPanicOrAHang(t *testing.T) {
+	turn := func() time.Duration { return orderTurn }
 	for wait, send := range map[time.Duration]func() *failure{
 		0:         func() *failure { panic("a bug") },
 		orderTurn: func() *failure { time.Sleep(time.Hour); return nil },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := &client{key: NewKey()}
-			faulty := task.Async(func() *failure { return c.inTurn(t.Context(), orderTurn, send) })
+			faulty := task.Async(func() *failure { return c.inTurn(t.Context(), turn, send) })
 			synctest.Wait()
 			begun := time.Now()
-			f := c.inTurn(t.Context(), orderTurn, func() *failure { return nil })
+			f := c.inTurn(t.Context(), turn, func() *failure { return nil })
 			if f != nil || time.Since(begun) != wait {
 				t.Errorf("expected a turn after %v, found %v after %v", wait, f, time.Since(begun))
 			}
 			<-faulty.Done()
+		})
+	}
+}
+
+func TestOrderKeepsItsTurnOnceARequestWasOvertaken(t *testing.T) {
+	for _, c := range []struct {
+		order, overtaking bool
+		repeats           int
+		want              time.Duration
+	}{
+		{order: true, want: 2 * time.Second},
+		{order: true, overtaking: true, want: 12 * time.Second},
+		{overtaking: true, repeats: 1, want: 2 * time.Second},
+		{overtaking: true, repeats: 2, want: 12 * time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			slow := stoppedClient(t, NewKey(), 0)
+			turn := func() time.Duration { return slow.turnFor("AddOrder", c.order, c.repeats) }
+			begun := time.Now()
+			hanging := task.Async(func() *failure {
+				return slow.inTurn(t.Context(), turn, func() *failure { time.Sleep(time.Hour); return nil })
+			})
+			time.Sleep(time.Second)
+			if c.overtaking {
+				slow.withKey(func(k *Key) { k.overtakenAt = slow.now() })
+			}
+			slow.key.turn <- struct{}{}
+			if got := time.Since(begun); got != c.want {
+				t.Errorf("%+v: the turn lasted %v", c, got)
+			}
+			<-hanging.Done()
 		})
 	}
 }
