@@ -134,6 +134,7 @@ func (p *prices) readWithin(
 	r.Bid = bid()
 	p.vet(r)
 	r.Bid = cmp.Or(r.Bid, p.quotedBid(r))
+	p.tie.SetLongestDelay(watch.Time(p.longestTieDelay(p.executor.VenueLatency().Response)))
 	r.TieMS = p.tie.Note(begun, p.params, p.state, r)
 	p.simulate(r)
 	found = core.CheckReading(p.params, p.state, r)

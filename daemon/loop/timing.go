@@ -62,10 +62,16 @@ func (d *Deps) InputTime() time.Duration { return d.Config.Tick.Deadline - d.Con
 func (d *Deps) gatherTime() time.Duration { return d.InputTime() * 6 / 7 }
 
 // slowReadingTime returns how long a reading waits if a shorter one has brought no price at all. It leaves
-// a third of the Lease's margin for the sale. response is the exchange's longest response time, which
-// exceeds SlowTimeout if a request also needs a slow handshake.
+// a third of the Lease's margin for the sale. response is the exchange's longest response time. The bid
+// may need a new connection, whose handshake can take that long too.
 func (d *Deps) slowReadingTime(response time.Duration) time.Duration {
-	return min(max(venue.SlowTimeout, response+readingTime), 2*venue.SlowTimeout, d.Leadership.Margin()/3*2)
+	return min(max(venue.SlowTimeout, 2*response+readingTime), 2*venue.SlowTimeout, d.Leadership.Margin()/3*2)
+}
+
+// longestTieDelay returns how late a reading may be, and still count towards a tie of the prices. A failed
+// sale of up to ten slow responses can lie between two readings, and must not be taken for sleep.
+func (d *Deps) longestTieDelay(response time.Duration) time.Duration {
+	return d.Config.ReportLife() + 10*response
 }
 
 // CommitTimeout returns how long a write to the ledger may take before the disk counts as failed. It

@@ -19,6 +19,9 @@ type Tie struct {
 // longer delay for sleep, which does not count.
 func NewTie(longestDelay Time) Tie { return Tie{timer: Timer{LongestGap: tiePause + longestDelay}} }
 
+// SetLongestDelay replaces the longestDelay of NewTie.
+func (t *Tie) SetLongestDelay(d Time) { t.timer.LongestGap = tiePause + d }
+
 // Note takes a polled reading that began at now, and returns its core.Reading.TieMS. A reading
 // without a bid neither begins nor ends a tie. If a tie ended then, a venue that often fails to
 // respond would never be sold on.
