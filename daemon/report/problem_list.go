@@ -30,7 +30,7 @@ const (
 	// slowResponse is the response time from which an exchange is listed as slow. It lies just below the
 	// timeout of the routine queries, which then begin to fail.
 	slowResponse = 1500 * time.Millisecond
-	// slowOrderDelay replaces outageDelay while an order waits. It outlasts an order with one slow response.
+	// slowOrderDelay replaces outageDelay while an order waits. The slow response itself counts towards it.
 	slowOrderDelay = 3 * time.Second
 
 	sellNotPermitted = string(reason.SellNotPermitted)
@@ -213,6 +213,7 @@ func (r *Reporter) slowCheck(response time.Duration, waiting bool) check {
 	listed := slices.ContainsFunc(r.listed, func(p v1alpha1.Problem) bool { return p.Code == c.code })
 	if waiting || listed {
 		c.delay = slowOrderDelay
+		c.age = response
 	}
 	return c
 }
