@@ -86,12 +86,18 @@ func (e *Executor) SeriesIfSlow(ctx context.Context, short time.Duration) (conte
 	return e.Series(ctx, short)
 }
 
+// worthWaiting reports whether slow responses matter now. A flat agent needs them only for the list of orders
+// at its start, because its position counts as unknown until then.
+func (e *Executor) worthWaiting() bool {
+	return e.Exposed() || e.startup.since != 0 && e.VenueLatency().Response > 0
+}
+
 // beginSeries is Series with the optional functions of s.
 func (e *Executor) beginSeries(
 	ctx context.Context, shared time.Duration, s venue.Series,
 ) (context.Context, context.CancelFunc) {
 	exchange, isExchange := e.Venue.(venue.LatencyReporter)
-	if !isExchange || !e.Exposed() {
+	if !isExchange || !e.worthWaiting() {
 		return e.Clock.WithTimeout(ctx, shared)
 	}
 	s.Exchange = exchange
@@ -184,7 +190,7 @@ func (e *Executor) freshReading(r core.Reading) core.Reading {
 // NeedsPatientPoll reports whether an order's status is due that a tick's short query is unlikely to get.
 func (e *Executor) NeedsPatientPoll() bool {
 	latency := e.VenueLatency()
-	if !latency.Slow || !e.Exposed() {
+	if !latency.Slow || !e.worthWaiting() {
 		return false
 	}
 	stopUnconfirmed := e.Unresolved() != nil && e.Clock.Wall().Sub(e.stopConfirmed).Abs() >= stopRecheck

@@ -277,6 +277,20 @@ func TestStatusShowsASlowExchangeWithItsResponseTime(t *testing.T) {
 	}
 }
 
+func TestFlatAgentFinishesItsStartAtASlowExchange(t *testing.T) {
+	for _, line := range []string{"kraken ppp stay none;; tick.interval=1s", "binance ppp stay none;" + dailyTicks} {
+		playTrial(t, must(parseTrial(line+"; strategy.inbox={secretRef: {name: inbox}}")), traceOutput(),
+			func(s *swarmWorld) {
+				s.delays.set("private+public/before/6s")
+				s.sleep(2 * time.Minute)
+				found := fmt.Sprintf("%+v", s.blockers())
+				if s.holds() || strings.Contains(found, "Reconciling") || !strings.Contains(found, "VenueSlow") {
+					t.Errorf("%s: expected a flat agent that has read its orders, found %s", line, found)
+				}
+			})
+	}
+}
+
 func TestSignalDuringASlowStartIsSavedAndObeyed(t *testing.T) {
 	const inbox = "; strategy.inbox={secretRef: {name: inbox}}"
 	for _, crashes := range []bool{false, true} {
@@ -288,7 +302,8 @@ func TestSignalDuringASlowStartIsSavedAndObeyed(t *testing.T) {
 			}
 			s.sleep(time.Minute)
 			if !strings.Contains(reply, "the agent is starting") || s.holds() {
-				t.Errorf("crashes=%t: expected a reply and a sale, found %q and the fills %q", crashes, reply, s.fills())
+				t.Errorf("crashes=%t: expected a reply and a sale, found %q and the fills %q",
+					crashes, reply, s.fills())
 			}
 		})
 	}
