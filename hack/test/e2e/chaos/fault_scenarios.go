@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"syscall"
 	"time"
 
@@ -84,9 +85,9 @@ var groups = []group{
 			movable(round{name: "a standby takes over after an unarchived sale", few: true,
 				do: withoutStore(all(sells, failsOver)), last: all(bookedOnce, leavesClaims(2))}),
 			movable(round{name: "a standby takes over during a slow sale", few: true,
-				first: beginSlowSale(5 * time.Second), do: restoresItself, last: soldOnce}),
+				first: beginSlowSale(5 * time.Second), do: takesOverSlowSale, last: soldOnce}),
 			movable(round{name: "a standby finishes a slow sale",
-				do: all(slowGap(8*time.Second), restoresItself), last: soldOnce}),
+				do: all(slowGap(8*time.Second), takesOverSlowSale), last: soldOnce}),
 		},
 	}, {
 		name: "nothing happens to the cluster",
@@ -352,6 +353,23 @@ func beginSlowSale(delay time.Duration) action {
 			return len(a.account.exchange.Stops()) == 0
 		})
 	})
+}
+
+// takesOverSlowSale keeps the exchange slow until a new daemon knows that the position is sold. That daemon can
+// be healthy only afterwards.
+func takesOverSlowSale(a *agent, ctx context.Context) error {
+	err := wait(ctx, 6*time.Minute, "a new daemon of "+a.name+" without a position", func() bool {
+		s := a.status(ctx)
+		flat := s.Position != nil && s.Position.Quantity == "0" && a.account.held() == 0
+		return flat && s.Daemon != nil && s.Daemon.Epoch > a.before.Daemon.Epoch
+	})
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(os.Stderr, "chaos: %s has a new daemon and no position after %.1f s\n",
+		a.name, time.Since(a.fault).Seconds())
+	a.account.delay.Store(0)
+	return restoresItself(a, ctx)
 }
 
 // soldOnce waits until the current ledger has the sale, and checks that the exchange's books have no other.
