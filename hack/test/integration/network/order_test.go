@@ -37,11 +37,11 @@ var disruptions = []disruption{
 	{name: "the reply never comes", reason: core.OrderAmbiguous, says: "the request timed out",
 		accepted: func(l *network.Link) { l.Poison("timeout", network.FromServer, network.Attributes{"timeout": 0}) }},
 	{
-		name:   "the reply takes ten seconds",
+		name:   "the reply takes longer than any timeout",
 		reason: core.OrderAmbiguous,
 		says:   "the request timed out",
 		accepted: func(l *network.Link) {
-			l.Poison("latency", network.FromServer, network.Attributes{"latency": 10_000})
+			l.Poison("latency", network.FromServer, network.Attributes{"latency": 15_000})
 		},
 	},
 	{name: "the reply trickles", reason: core.OrderAmbiguous, says: "the request timed out",
@@ -55,11 +55,11 @@ var disruptions = []disruption{
 		accepted: func(l *network.Link) { l.Poison("limit_data", network.FromServer, network.Attributes{"bytes": 40}) },
 	},
 	{
-		name:    "the order takes ten seconds",
+		name:    "the order takes longer than any order lives",
 		reason:  core.OrderAmbiguous,
 		says:    "the request timed out",
 		arrives: true,
-		leaving: func(l *network.Link) { l.Poison("latency", network.ToServer, network.Attributes{"latency": 10_000}) },
+		leaving: func(l *network.Link) { l.Poison("latency", network.ToServer, network.Attributes{"latency": 25_000}) },
 	},
 	{name: "the connection breaks under the order", reason: core.OrderAmbiguous, says: "the response was truncated",
 		leaving: func(l *network.Link) { l.Poison("reset_peer", network.ToServer, network.Attributes{"timeout": 0}) }},
