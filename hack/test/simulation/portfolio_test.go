@@ -113,7 +113,8 @@ func TestFourMarketsOnOneKrakenKeySellAfterAnOutage(t *testing.T) {
 		a.setPrice(1800, fourCoins...)
 		time.Sleep(time.Minute)
 		a.overload(false)
-		t.Logf("all sold after %v", a.awaitHeld(0, 15*time.Second))
+		// It usually takes 5 s. If several markets search for their stops just then, the rate limit adds about 10 s.
+		t.Logf("all sold after %v", a.awaitHeld(0, 25*time.Second))
 	})
 }
 
