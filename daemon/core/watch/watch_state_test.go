@@ -40,6 +40,7 @@ func newHolder() *holder {
 		Tick: 5, LastPrice: 100 * fixed.One, Cash: 900 * fixed.One, Capital: 1000 * fixed.One, Peak: 1000 * fixed.One,
 		Position: core.Position{Qty: fixed.One, Cost: 100 * fixed.One, Entry: 100 * fixed.One, EntryTick: 4},
 	}
+	h.state.Kernel.Holding = true
 	h.Watch = watch.New(&h.params, &h.state, 10*second)
 	return h
 }
