@@ -93,7 +93,7 @@ func (b *book) hold(s *core.State, price fixed.Value) {
 // tick adds a tick that has ended, with the venue's responses in it.
 func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 	b.hold(s, d.Facts.Price)
-	if o.Unlock { // it is no part of the market's time
+	if o.Unlock || o.Extra { // it is no part of the market's time
 		return
 	}
 	b.ticks++

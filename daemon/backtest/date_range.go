@@ -107,7 +107,7 @@ func (p *period) tick(e *loop.TickEvent) bool {
 	switch {
 	case p.inLeadIn(e.Obs.MS):
 		return false
-	case !p.warm && !e.Obs.Unlock:
+	case !p.warm && !e.Obs.Unlock && !e.Obs.Extra:
 		p.warmUpTicks++
 	case p.warm && !p.begun:
 		p.begun = true

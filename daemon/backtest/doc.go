@@ -34,7 +34,7 @@
 //
 // Equal data, configuration and binary give equal record bytes, however fast the machine is. There
 // is no look-ahead: no tick depends on a price that was not known at its time. A step within a candle
-// depends on that candle's range.
+// depends on that candle's range, and so does the extra tick that sells when the trading hours end there.
 //
 // The configuration's sources are not used. The recording stands for oracle.minQuorum equal
 // sources, so there is a quorum whenever the recording is fresh. The summary notes that this proves

@@ -30,6 +30,8 @@ type candleFeed struct {
 	closed int
 	// price is the market's price now. Orders fill at it.
 	price fixed.Value
+	// forming is true while the loop works within a candle. A tick then has no new candle.
+	forming bool
 }
 
 // begin returns the open time of candle i, or the end of the last candle if there is no such one.
@@ -74,26 +76,45 @@ func (f *candleFeed) close(s *core.State) {
 func (f *candleFeed) play(ctx context.Context, l *loop.Loop, c *candle.Candle, s *core.State) {
 	end := f.begin(f.closed + 1)
 	breached := false
+	f.forming = true
 	for task := l.Next(); task.At != loop.Never; task = l.Next() {
 		if !breached && task.Work == loop.CheckStops {
-			price := firstBreach(c, l)
-			if breached = price > 0; !breached {
+			if price := firstBreach(c, l); price > 0 {
+				breached = true
+				f.price = price
+			} else if task = l.EndOfHours(); task.At == loop.Never {
 				break
 			}
-			f.price = price
 		}
 		at := max(f.begun+dueMS(task), f.now)
 		if at >= end {
 			break
 		}
 		f.now = at
+		if task.Work == loop.EndHours && !breached {
+			f.fillExchangeStop(ctx, l, c, s)
+			f.price = f.interpolate(c)
+		}
 		_ = l.Between(ctx) // the next tick returns the error
 	}
-	if s.Protected() && c.Low <= s.Open.Trigger { // no stop check came before the exchange stop
+	f.forming = false
+	f.fillExchangeStop(ctx, l, c, s)
+}
+
+// fillExchangeStop triggers a resting stop that the candle reaches, if no stop check came before it.
+func (f *candleFeed) fillExchangeStop(ctx context.Context, l *loop.Loop, c *candle.Candle, s *core.State) {
+	if s.Protected() && c.Low <= s.Open.Trigger {
 		f.price = min(s.Open.Trigger, c.Open)
 		l.Executor.SetPrice(f.price, 0)
 		_ = l.Executor.Poll(ctx) // a failed ledger fails the next tick too
 	}
+}
+
+// interpolate estimates the price now, on a straight line from the forming candle's open to its close.
+func (f *candleFeed) interpolate(c *candle.Candle) fixed.Value {
+	elapsedBps := min((f.now-c.MS)*10_000/f.data.SpacingMS, 10_000)
+	move, _ := (c.Close - c.Open).MulBps(elapsedBps, fixed.Floor) // A share of the move can't overflow.
+	return c.Open + move
 }
 
 // checkGap lets the stop check begin the exit if a candle opens beyond a stop or a target, and
@@ -137,11 +158,14 @@ func firstBreach(c *candle.Candle, l *loop.Loop) fixed.Value {
 
 // Closed implements proposal.Candles.
 func (f *candleFeed) Closed(int64) (closed []candle.Candle, stale bool, err error) {
+	if f.forming {
+		return nil, false, nil
+	}
 	return f.data.Candles[f.closed-1 : f.closed], false, nil
 }
 
 func (f *candleFeed) gather(_ context.Context, _ uint64, ms int64) []guard.Quote {
-	if f.atOpen {
+	if f.atOpen || f.forming {
 		return f.quote(f.price, 0, ms, ms)
 	}
 	row := &f.data.Rows[f.closed-1]

@@ -67,3 +67,24 @@ func TestStopsActOnTheRowsBetweenTicks(t *testing.T) {
 		})
 	}
 }
+
+// The candles begin at 00:00, the buy is at 01:00, and the hours end a quarter into the next candle.
+func TestTradingHoursThatEndWithinACandleSellThere(t *testing.T) {
+	const hours = "risk: {tradingHours: {from: '00:00', to: '02:15', timeZone: UTC}}"
+	d := hourly(t, "100,100,100,100", "100,100,100,100", "100,108,98,108", "108,108,108,108", "108,108,108,108")
+	for name, c := range map[string]struct{ onStop, risk, want string }{
+		"kept":                 {"Keep", "", "open"},
+		"sold":                 {"Flatten", "", "1@100 to 2@102 flatten"},
+		"between stop checks":  {"Flatten", "stopLossBps: 500", "1@100 to 2@102 flatten"},
+		"the stop comes first": {"Flatten", "stopLossBps: 100", "1@100 to 2@99 stop-loss"},
+		"so does the exchange's": {
+			"Flatten", "stopLossBps: 100, exchangeStop: true, stopCheckInterval: 0s", "1@100 to 2@99 stop-loss",
+		},
+	} {
+		s, asked := scripted(t, d, "L", "tick: {interval: 1h}", hours, "onStop: "+c.onStop, "risk: {"+c.risk+"}")
+		if got := story(s); got != c.want || len(asked) != 5 || s.Ticks != 5 {
+			t.Errorf("%s: expected %q after 5 requests and ticks, found %q after %d and %d",
+				name, c.want, got, len(asked), s.Ticks)
+		}
+	}
+}

@@ -25,13 +25,14 @@ type Hours struct {
 
 // Closed returns "" within the hours. Outside of them it describes when they begin again.
 func (h *Hours) Closed(now time.Time) string {
+	if h.End(now).After(now) {
+		return ""
+	}
 	now = now.In(h.Zone)
-	for day := -1; day <= 7; day++ { // yesterday's hours may last until today
-		begin, end := h.on(now, day)
+	for day := 0; day <= 7; day++ {
+		begin, _ := h.on(now, day)
 		switch {
-		case !slices.Contains(h.Days, noon(now, day).Weekday()) || !now.Before(end):
-		case !now.Before(begin):
-			return ""
+		case !slices.Contains(h.Days, noon(now, day).Weekday()) || !now.Before(begin):
 		case begin.Sub(now) > 24*time.Hour:
 			return fmt.Sprintf("outside trading hours, which begin on %s at %s", begin.Weekday(), begin.Format("15:04"))
 		default:
@@ -39,6 +40,19 @@ func (h *Hours) Closed(now time.Time) string {
 		}
 	}
 	return "outside trading hours" // not reached: a week has each of the days
+}
+
+// End returns when the hours that include now end, or now if it is outside the hours. Hours that last a
+// whole day may begin again at that moment.
+func (h *Hours) End(now time.Time) time.Time {
+	now = now.In(h.Zone)
+	for day := -1; day <= 1; day++ { // Yesterday's hours may last until today.
+		begin, end := h.on(now, day)
+		if slices.Contains(h.Days, noon(now, day).Weekday()) && !now.Before(begin) && now.Before(end) {
+			return end
+		}
+	}
+	return now
 }
 
 // on returns the start and end of the trading hours that begin day days from now. Both are absolute

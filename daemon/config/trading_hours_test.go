@@ -108,6 +108,22 @@ func TestTradingHoursEndOnceADay(t *testing.T) {
 	})
 }
 
+func TestTradingHoursKnowTheirEnd(t *testing.T) {
+	h := hoursOf(t, "from: '22:00', to: '02:00', timeZone: UTC, days: [Fri]")
+	for now, want := range map[string]string{
+		"2026-03-06 21:59:59": "2026-03-06 21:59:59",
+		"2026-03-06 22:00:00": "2026-03-07 02:00:00",
+		"2026-03-07 01:59:59": "2026-03-07 02:00:00",
+		"2026-03-07 02:00:00": "2026-03-07 02:00:00",
+		"2026-03-07 23:00:00": "2026-03-07 23:00:00",
+	} {
+		at, err := time.Parse(time.DateTime, now)
+		if got := h.End(at).Format(time.DateTime); err != nil || got != want {
+			t.Errorf("at %s: expected the end %s, found %s (%v)", now, want, got, err)
+		}
+	}
+}
+
 func TestWithoutTradingHoursThereIsNoLimit(t *testing.T) {
 	if h := configtest.New(t, config.Machine{}, quantity).Hours; h != nil {
 		t.Errorf("expected no hours, found %+v", h)
