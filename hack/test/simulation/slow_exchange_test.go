@@ -167,6 +167,23 @@ func TestSlowFlattenForcesItsSecondSellAtOnce(t *testing.T) {
 	}
 }
 
+// Each reading takes longer than the interval of the stop checks, so the next check is always overdue.
+func TestSlowPricesDoNotHideACancelledStop(t *testing.T) {
+	for _, faults := range []string{
+		"source=hung delay=public+sources/before/5s", "delay=private+public+sources/before/10s",
+	} {
+		s := must(parse("kraken 1h stop: hold want=keep wait=20s " + faults + " wait=1m usercancel wait=3m"))
+		r := runWith(t, s, traceOutput(), func(w *world) {
+			if stops := len(w.exchange.books().open()); stops != 1 {
+				t.Errorf("%s: expected a new stop, found %d", faults, stops)
+			}
+		})
+		if r.failure != nil {
+			t.Errorf("%s\n%s", r.failure, s.command())
+		}
+	}
+}
+
 func TestSlowSaleMeetsTheEndOfItsDaemon(t *testing.T) {
 	const slow = "delay=private/before/"
 	for name, c := range map[string]slowScript{
