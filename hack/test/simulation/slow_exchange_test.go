@@ -104,6 +104,13 @@ func TestSlowFlattenLeavesASteepFallToTheStop(t *testing.T) {
 	}
 }
 
+// The second trade begins below the price at which the first one's stop was kept. That is no fall.
+func TestSlowFlattenForgetsTheFallOfAnEarlierTrade(t *testing.T) {
+	const first = "delay=private/before/4s flatten slide=10/60s wait=2m delay=private/before/0s wait=1m release "
+	const second = "want=long wait=2m want=keep delay=private/before/8s wait=1m flatten wait=45s"
+	slowScript{traits: "stop", events: first + second, fills: "buy stop buy sell"}.run(t, "binance")
+}
+
 // slowScript is a script that begins with a position, and the fills and resting stops that it ends with.
 type slowScript struct {
 	traits, events, fills string
