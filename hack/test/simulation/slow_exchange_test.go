@@ -191,6 +191,21 @@ func TestSlowPricesDoNotHideACancelledStop(t *testing.T) {
 	}
 }
 
+// The grace period has room for a forced sell when the first sell is submitted, but not once that has missed.
+func TestSlowShutdownPlacesAStopAfterAMissedSell(t *testing.T) {
+	s := must(parse("kraken 1h stop: hold want=keep wait=20s delay=private+public+sources/before/9s wait=40s " +
+		"depth=0.03 flatten wait=55s"))
+	r := runWith(t, s, traceOutput(), func(w *world) {
+		stopForGood(w)
+		if stops := len(w.exchange.books().open()); stops != 1 {
+			t.Errorf("expected a stop for the unsold coins, found %d after the fills %q", stops, w.fills())
+		}
+	})
+	if r.failure != nil {
+		t.Errorf("%s\n%s", r.failure, s.command())
+	}
+}
+
 func TestSlowSaleMeetsTheEndOfItsDaemon(t *testing.T) {
 	const slow = "delay=private/before/"
 	for name, c := range map[string]slowScript{
