@@ -59,16 +59,38 @@ func (e *Executor) queryOpen(ctx context.Context, urgent bool) venue.OrderStatus
 // zero time.
 func (e *Executor) StopConfirmed() time.Time { return e.stopConfirmed }
 
-// Protect places a missing exchange stop before the daemon shuts down. It cancels none.
+// Protect places a missing exchange stop before the daemon shuts down. It cancels none. If an order is still
+// on its way, Protect first waits for its status, because a sell that never arrives leaves the coins bare.
 func (e *Executor) Protect(ctx context.Context) error {
 	if e.Params.StopStepBps == 0 || e.State.Protected() {
 		return nil
 	}
-	ctx, cancel := e.Series(ctx, e.Tick.Deadline)
-	defer cancel()
-	if err := e.Poll(ctx); err != nil || e.State.Open != nil {
+	err := e.pollPatiently(ctx)
+	for try := 0; err == nil && try < protectPolls && e.statusIsWorthAWait(); try++ {
+		e.Renew()
+		e.Clock.Pause(ctx, protectPause)
+		err = e.pollPatiently(ctx)
+	}
+	if err != nil || e.State.Open != nil {
 		return err
 	}
-	_, err := e.Execute(core.StepObservation{NoSell: true}) //nolint:contextcheck // an order has a deadline of its own
+	_, err = e.Execute(core.StepObservation{NoSell: true}) //nolint:contextcheck // an order has a deadline of its own
 	return err
+}
+
+// pollPatiently is Poll with a timeout for each request.
+func (e *Executor) pollPatiently(ctx context.Context) error {
+	ctx, cancel := e.Series(ctx, e.Tick.Deadline)
+	defer cancel()
+	return e.Poll(ctx)
+}
+
+// statusIsWorthAWait reports whether a stopping daemon should ask again for the open order. That order's
+// status must be due soon, and a stop must still be able to follow it.
+func (e *Executor) statusIsWorthAWait() bool {
+	if !e.isExchange() || e.State.Open == nil || e.State.Protected() {
+		return false
+	}
+	dueSoon := e.Clock.Boot() < e.openUntil+venue.ListsLag+venue.SlowTimeout
+	return dueSoon && e.Margin() > venue.OrderLead && e.GraceLeft() > protectTime
 }

@@ -1,6 +1,10 @@
 package execution
 
-import "time"
+import (
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
 
 // This file holds the times of orders, and of the reads around them. A request's usual timeout is
 // tick.deadline, and venue/timing.go has the longer times for a slow exchange.
@@ -30,6 +34,12 @@ const (
 	// stopRecheck is the longest time for which ticks alone query the stop at a slow exchange. Each patient
 	// query holds up the stop checks, so it is rare.
 	stopRecheck = time.Minute
+	// protectPause is the time between two polls of a daemon that waits for an order before it shuts down.
+	// protectPolls of them outlast a slow order's life and the lag of the exchange's lists.
+	protectPause = 2 * time.Second
+	protectPolls = 20
+	// protectTime is the part of the grace period that such a wait leaves for the stop and the last records.
+	protectTime = 2 * venue.SlowTimeout
 )
 
 // orderTimeout returns the timeout for an order request that starts now.

@@ -11,6 +11,8 @@ import (
 func TestTimesFitTogether(t *testing.T) {
 	timetest.Below(t, "every exchange accepts a step's order", venue.OrderLead, stepOrderLife)
 	timetest.Below(t, "no order counts as expired too early", venue.SlowLife, maxOrderLife)
+	timetest.Below(t, "a stopping daemon can outwait a lost order",
+		venue.SlowLife+venue.MaxSkew+venue.ListsLag, protectPolls*protectPause)
 	timetest.Below(t, "a slow search fits the patience for a buy", 2*venue.SlowTimeout, buyPatience)
 }
 

@@ -13,7 +13,7 @@ import (
 // promisedDelay is the longest response time of an exchange for which a sale and a stop are promised.
 const promisedDelay = 10 * time.Second
 
-// The things that can be slow.
+// The things that can be slow. A script can also name one class of requests: see classify.
 const (
 	privateCalls = "private"
 	publicCalls  = "public"
