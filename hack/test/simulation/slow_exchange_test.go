@@ -174,6 +174,32 @@ func TestSlowFlattenForcesItsSecondSellAtOnce(t *testing.T) {
 	}
 }
 
+func TestSlowExchangeSellsAPart(t *testing.T) {
+	var all []string
+	for _, delay := range []string{"2s", "6s", "10s"} {
+		for _, venue := range []string{"kraken", "binance"} {
+			const slow = " stop parts: hold want=keep wait=20s delay=private/before/"
+			all = append(all, venue+" 15s"+slow+delay+" part=0.5 wait=3m", venue+" 1h"+slow+delay+" reduce=50 wait=3m")
+		}
+	}
+	for _, line := range tier.Share(t, 6, all) {
+		s := must(parse(line))
+		r := runWith(t, s, traceOutput(), func(w *world) {
+			if stops := len(w.exchange.books().open()); w.fills() != "buy sell" || stops != 1 {
+				t.Errorf("%s: expected a sale and a stop for the rest, found %q and %d stops", line, w.fills(), stops)
+			}
+		})
+		if r.failure != nil {
+			t.Errorf("%s\n%s", r.failure, s.command())
+		}
+	}
+}
+
+func TestSlowExchangeSellsAPartLong(t *testing.T) {
+	tier.Long(t)
+	TestSlowExchangeSellsAPart(t)
+}
+
 // Each reading takes longer than the interval of the stop checks, so the next check is always overdue.
 func TestSlowPricesDoNotHideACancelledStop(t *testing.T) {
 	for _, faults := range []string{
@@ -209,14 +235,16 @@ func TestSlowShutdownPlacesAStopAfterAMissedSell(t *testing.T) {
 func TestSlowSaleMeetsTheEndOfItsDaemon(t *testing.T) {
 	const slow = "delay=private/before/"
 	for name, c := range map[string]slowScript{
-		"too slow to sell":      {"stop", slow + "14s flatten wait=2m", "buy", 1, nil},
-		"the fallback exit":     {"", slow + "10s diskfail=0 flatten wait=30s", "buy sell", 0, nil},
-		"a shutdown with time":  {"stop", slow + "4s flatten wait=12s", "buy sell", 0, stopForGood},
-		"a shutdown without it": {"stop", slow + "10s flatten wait=12s", "buy", 1, stopForGood},
-		"a Lease that runs out": {"stop cluster", slow + "8s flatten wait=5s noapi=1h wait=1m", "buy", 1, nil},
-		"a deletion":            {"stop cluster", slow + "3s", "buy sell", 0, deleteWithFlatten(true)},
-		"a slower deletion":     {"stop cluster", slow + "8s", "buy", 1, deleteWithFlatten(true)},
-		"a deleted namespace":   {"stop cluster", slow + "6s", "buy sell", 0, deleteWithFlatten(false)},
+		"too slow to sell":              {"stop", slow + "14s flatten wait=2m", "buy", 1, nil},
+		"the fallback exit":             {"", slow + "10s diskfail=0 flatten wait=30s", "buy sell", 0, nil},
+		"a shutdown with time":          {"stop", slow + "4s flatten wait=12s", "buy sell", 0, stopForGood},
+		"a shutdown without it":         {"stop", slow + "10s flatten wait=12s", "buy", 1, stopForGood},
+		"a shutdown during a slow sell": {"stop", "delay=order/before/9s flatten wait=6s", "buy", 1, stopForGood},
+		"a shutdown after a lost sell":  {"stop", "lostrequest=order flatten wait=6s", "buy", 1, stopForGood},
+		"a Lease that runs out":         {"stop cluster", slow + "8s flatten wait=5s noapi=1h wait=1m", "buy", 1, nil},
+		"a deletion":                    {"stop cluster", slow + "3s", "buy sell", 0, deleteWithFlatten(true)},
+		"a slower deletion":             {"stop cluster", slow + "8s", "buy", 1, deleteWithFlatten(true)},
+		"a deleted namespace":           {"stop cluster", slow + "6s", "buy sell", 0, deleteWithFlatten(false)},
 		"a crash before the sell": {
 			"", "delay=private+public/after/3s dieafter=0 flatten wait=2m", "buy sell", 0, nil,
 		},
