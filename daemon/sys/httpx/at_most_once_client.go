@@ -72,17 +72,20 @@ func (o *Once) Send(r *http.Request) (_ Reply, err error) {
 		err   error
 	}
 	var written atomic.Bool
+	var connecting atomic.Int64 // how long the request has waited for its connection, in nanoseconds
+	begun := time.Now()
 	ctx, abort := context.WithTimeout(context.WithoutCancel(caller), LongestRequest)
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		GotConn:      func(httptrace.GotConnInfo) { connecting.Store(int64(time.Since(begun))) },
 		WroteRequest: func(info httptrace.WroteRequestInfo) { written.Store(info.Err == nil) },
 	})
-	begun := time.Now()
 	defer o.latency.noteWait(begun)
 	pending := task.Async(func() result {
 		defer abort()
 		reply, err := o.sendOnBestConnection(r.WithContext(ctx))
 		if err == nil && reply.Status < http.StatusInternalServerError {
-			o.latency.noteResponse(begun)
+			handshake := time.Duration(connecting.Load())
+			o.latency.noteResponse(max(handshake, time.Since(begun)-handshake))
 		}
 		return result{reply, err}
 	})

@@ -12,6 +12,7 @@ type Latency struct {
 	Slow bool
 	// Response is the longest time that a response within ResponseMemory has taken, or 0 if that was
 	// less than a second. A server error is no response, because a gateway may send it for a dead server.
+	// A new connection's handshake has a timeout of its own, so it counts as another response.
 	Response time.Duration
 }
 
@@ -52,11 +53,11 @@ func (l *latencyLog) noteWait(begun time.Time) {
 	}
 }
 
-// noteResponse notes that the response to a request from begun has arrived now.
-func (l *latencyLog) noteResponse(begun time.Time) {
+// noteResponse notes that a response has arrived now, and how long it took.
+func (l *latencyLog) noteResponse(took time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if took := time.Since(begun); took >= slowRequest {
+	if took >= slowRequest {
 		l.responses = append(slices.DeleteFunc(l.responses, slowResponse.forgotten), slowResponse{time.Now(), took})
 	}
 }

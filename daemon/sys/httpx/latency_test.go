@@ -20,8 +20,9 @@ func TestLatencyCountsResponsesThatNobodyWaitedFor(t *testing.T) {
 		want           result
 	}{
 		"quick":                     {899 * ms, time.Minute, result{true, 1, Latency{}}},
-		"slow":                      {900 * ms, time.Minute, result{true, 1, Latency{true, 1000 * ms}}},
-		"given up":                  {9900 * ms, 1000 * ms, result{true, 1, Latency{true, 10 * time.Second}}},
+		"slow with the handshake":   {900 * ms, time.Minute, result{true, 1, Latency{Slow: true}}},
+		"slow":                      {1000 * ms, time.Minute, result{true, 1, Latency{true, 1000 * ms}}},
+		"given up":                  {10_000 * ms, 1000 * ms, result{true, 1, Latency{true, 10 * time.Second}}},
 		"given up early":            {9900 * ms, 999 * ms, result{true, 1, Latency{}}},
 		"given up while connecting": {0, 50 * ms, result{}},
 		"given up before":           {0, 0, result{}},
