@@ -139,7 +139,8 @@ type requestFlags struct {
 
 func (f *requestFlags) flags(c *cobra.Command) {
 	f.AddTo(c, cli.SelectionFlags)
-	c.Flags().DurationVar(&f.wait, "wait", 30*time.Second, "how long to wait for the daemon's response")
+	// A daemon responds only after a sale, which takes over a minute at a slow exchange.
+	c.Flags().DurationVar(&f.wait, "wait", 2*time.Minute, "how long to wait for the daemon's response")
 	c.Flags().BoolVar(&f.json, "json", false, "print the response as JSON")
 }
 
