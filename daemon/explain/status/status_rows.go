@@ -8,6 +8,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -242,6 +243,8 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	}
 }
 
+func isSlowVenue(p v1alpha1.Problem) bool { return p.Code == v1alpha1.ReasonVenueSlow }
+
 // addExit adds what stands between the position and its sale.
 func (a *Agent) addExit(t *table, now time.Time) {
 	p := &a.Position
@@ -254,8 +257,11 @@ func (a *Agent) addExit(t *table, now time.Time) {
 			rounded.Side = "the exchange stop"
 		}
 		advice := "if that lasts, look it up at the exchange, then run " + a.Command("resolve", o.ID)
-		if a.AnotherAccount {
+		switch {
+		case a.AnotherAccount:
 			advice = "the agent reads its status again once the right API key is back"
+		case a.Told.Has(v1alpha1.ReasonVenueSlow), slices.ContainsFunc(a.Problems, isSlowVenue):
+			advice = "the exchange is slow, and the agent keeps asking for the status"
 		}
 		t.add("unresolved", rounded.Describe(now), advice)
 	}

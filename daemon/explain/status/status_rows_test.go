@@ -74,6 +74,9 @@ func TestRows(t *testing.T) {
 		{"an unresolved stop", status.Agent{UnresolvedOrder: order, ExchangeStop: stop}, "In place", false},
 		{"an unresolved stop is named", status.Agent{UnresolvedOrder: order, ExchangeStop: stop},
 			"unresolved     the exchange stop of 2 ETH", true},
+		{"a slow exchange", status.Agent{
+			UnresolvedOrder: order, Problems: []v1alpha1.Problem{{Code: v1alpha1.ReasonVenueSlow}},
+		}, "resolve 3f9c", false},
 		{"a wrong key", status.Agent{UnresolvedOrder: order, AnotherAccount: true}, "resolve 3f9c", false},
 		{"a request", status.Agent{BuyRequest: request(now.Add(time.Second), false)}, "tool approve a1", true},
 		{"an approved request", status.Agent{BuyRequest: request(now.Add(time.Second), true)}, "tool approve", false},
