@@ -173,11 +173,14 @@ func (e *Executor) repriced(o core.StepObservation) core.StepObservation {
 }
 
 // freshReading returns newer prices than r if r is old. Right after a cancel it waits for no slow price,
-// because one was read before the cancel.
+// because one was read before the cancel. If the exchange's bid was too slow for that reading, it is not
+// asked for again: the request would take the open connection, and the sell would need a slow handshake.
 func (e *Executor) freshReading(r core.Reading) core.Reading {
 	if -e.Clock.Machine().Until(r.MS) <= oldestSellPrice {
 		return r
 	}
+	e.skipsBid = !e.swapReading.IsZero() && e.swapReading.Bid == 0
+	defer func() { e.skipsBid = false }()
 	if fresh, mark := e.ReadPrices(e.swapReading.IsZero()); mark > 0 {
 		return fresh
 	}

@@ -11,7 +11,7 @@ import (
 // quantity sold, so it has none without a position.
 func (e *Executor) Bid(ctx context.Context) fixed.Value {
 	v, ok := e.Venue.(venue.Bidder)
-	if !ok || e.Params.Pool && e.State.Position.Qty == 0 {
+	if !ok || e.skipsBid || e.Params.Pool && e.State.Position.Qty == 0 {
 		return 0
 	}
 	bid, err := v.Bid(ctx, e.State.Position.Qty)

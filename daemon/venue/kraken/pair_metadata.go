@@ -101,7 +101,8 @@ func (d *driver) Refresh(ctx context.Context, why spot.RefreshReason) error {
 		}
 	}
 	err := d.learnPair(ctx)
-	if err == nil && d.clock.at.IsZero() && (why == spot.BeforeBuy || why == spot.BeforeSell) {
+	beforeOrder := why == spot.BeforeBuy || why == spot.BeforeSell
+	if err == nil && beforeOrder && d.clock.at.IsZero() && !d.tooSlowForClock() {
 		_ = d.readClock(ctx)
 	}
 	return err

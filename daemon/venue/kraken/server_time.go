@@ -23,7 +23,7 @@ type reading struct {
 // of our wall clock without a request. It reads the exchange's clock if that is due, and leaves the
 // fields unset on failure.
 func (d *driver) reportClock(ctx context.Context, a *core.Account) {
-	if d.due(d.lastClock.at, clockAge) && d.readClock(ctx) != nil {
+	if d.due(d.lastClock.at, clockAge) && (d.tooSlowForClock() || d.readClock(ctx) != nil) {
 		return
 	}
 	r := d.lastClock
@@ -40,6 +40,10 @@ func (d *driver) ServerTime() time.Time {
 	}
 	return d.clock.server.Add(d.client.now().Sub(d.clock.at))
 }
+
+// tooSlowForClock reports whether readClock would only time out. It would then be repeated at each tick and
+// before each order, and take that order's time and its open connection.
+func (d *driver) tooSlowForClock() bool { return d.Latency().Response >= optionalTimeout }
 
 // readClock is fetchClock with a short timeout, for a caller that can do without the clock.
 func (d *driver) readClock(ctx context.Context) error {

@@ -86,6 +86,17 @@ func TestSlowRegressions(t *testing.T) {
 	}
 }
 
+// A request that is given up keeps its connection, so the sell after it would need a slow handshake.
+func TestNoOptionalRequestTakesTheConnectionOfASlowSell(t *testing.T) {
+	const slow = " stay flatten; delay=private+public+tls/before/10s restart" + stop3 + dailyTicks
+	for _, venue := range []string{"kraken ppp", "kraken KCS", "binance ppp"} {
+		if v := runLine(t, venue+slow); !v.sold || v.withoutStop > 25*time.Second {
+			t.Errorf("%s: expected a sale after at most 25 s without a stop, found %t and %v",
+				venue, v.sold, v.withoutStop)
+		}
+	}
+}
+
 func TestTicksDoNotStarveASellAtAFreshPrice(t *testing.T) {
 	c := fixedCase{within: time.Minute, lowest: 1700, highest: 2000, maxLoss: 80}
 	c.run(t, "kraken ppp steep flatten; delay=private/before/6s; tick.interval=15s"+stop3+daemonStop)
@@ -320,6 +331,7 @@ func TestStatusShowsASlowExchangeWithItsResponseTime(t *testing.T) {
 		"binance ppp stay none; delay=private+public/after/10s" + dailyTicks: "VenueSlow: a response takes up to 10s",
 		"kraken ppp stay none; delay=private/before/20s; tick.interval=15s":  tooSlow,
 		"kraken ppp stay none; delay=private/before/1m; tick.interval=15s":   "VenueUnavailable: the request timed out",
+		"kraken ppp stay none; delay=private+tls/before/9s" + dailyTicks:     "VenueSlow: a response takes up to 9s",
 		"kraken ppp stay none; slow=query" + dailyTicks:                      "",
 	} {
 		withPosition(t, line+stop3, func(s *swarmWorld) {
