@@ -107,7 +107,7 @@ func drawDelay(r *rand.Rand) string {
 
 // callsOf returns whether a request to Kraken or Binance is one of the privateCalls or the publicCalls.
 func callsOf(r *http.Request) string {
-	if r.Header.Get("API-Key") != "" || r.Header.Get("X-Mbx-Apikey") != "" {
+	if r.Header.Get("API-Key") != "" || r.Header.Get("X-Mbx-Apikey") != "" || r.Host == nodeHost {
 		return privateCalls
 	}
 	return publicCalls
@@ -124,6 +124,9 @@ func orderDeadline(parameters string) time.Time {
 
 // outlivesLease returns by how much an order that is sent now could arrive after the end of the Lease.
 func (w *world) outlivesLease(r *http.Request, body []byte) time.Duration {
+	if r.Host == nodeHost {
+		return swapDeadline(body).Sub(w.cluster.expires)
+	}
 	return orderDeadline(r.URL.RawQuery + string(body)).Sub(w.cluster.expires)
 }
 

@@ -2,9 +2,12 @@ package simulation
 
 import (
 	"encoding/base64"
+	"math/big"
 	"net/http"
 	"os"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/venue/uniswapv2/uniswaptest"
 )
 
 // dependencyFault is one way to break one dependency.
@@ -22,6 +25,8 @@ type dependencyFault struct {
 	spec string
 	// bothVenues runs the fault against Binance too.
 	bothVenues bool
+	// onChain runs the fault only on Uniswap.
+	onChain bool
 	// atTick marks a dependency that can't be probed without a side effect, so that its fault shows
 	// only when a tick uses it. With daily ticks, the fault begins just before one.
 	atTick bool
@@ -111,6 +116,42 @@ var dependencyFaults = []dependencyFault{
 		atTick: true, only: dependencyCase.daily, delaysStart: true,
 	},
 
+	// The chain. A flat agent has no sale to simulate, and its pool has no bid.
+	{name: "node-down", begin: inCondition(outage), names: "node does not serve", onChain: true},
+	{
+		name: "node-quota-ends", begin: failing(nodeHost, http.StatusTooManyRequests),
+		names: "node does not serve.*429", onChain: true,
+	},
+	{
+		name: "node-stalls", begin: func(r *dependencyRun) { r.chain().stalled = true },
+		names: "node does not serve.*newest block", onChain: true,
+	},
+	{
+		name: "gas-too-expensive", begin: func(r *dependencyRun) { r.chain().BaseFee = inWei("61.5") },
+		names: "(?i)gas costs 61.5 gwei, and maxGasPriceGwei is 50", onChain: true,
+	},
+	{
+		name: "gas-balance-empty", begin: inWallet(func(s *uniswaptest.State) { s.Native = inWei("1000") }),
+		names: "0.000001.* (gas|round trip)", mustFix: true, onChain: true,
+	},
+	{
+		name: "allowance-revoked", begin: inWallet(func(s *uniswaptest.State) { s.BaseAllowed = new(big.Int) }),
+		names: "taud allowance --base", mustFix: true, onChain: true,
+	},
+	{
+		name: "allowance-used-up", begin: inWallet(func(s *uniswaptest.State) { s.QuoteAllowed = big.NewInt(5e6) }),
+		names: "taud allowance --quote", mustFix: true, onChain: true,
+		only: func(c dependencyCase) bool { return !c.holds() },
+	},
+	{
+		name: "wallet-blocked", begin: inWallet(func(s *uniswaptest.State) { s.Frozen = true }),
+		names: "refuses a sale.*TRANSFER_FROM_FAILED", onChain: true, only: dependencyCase.holds,
+	},
+	{
+		name: "pool-below-market", begin: func(r *dependencyRun) { r.basis = -3000 },
+		names: "pool pays 1,[34]", onChain: true, only: dependencyCase.holds,
+	},
+
 	// The strategy. A request may change its state, or cost money.
 	{
 		name: "strategy-dead", begin: (*dependencyRun).killStrategy,
@@ -178,6 +219,11 @@ func without(path string) func(*dependencyRun) {
 // withValue sets a key of a Secret.
 func withValue(path, value string) func(*dependencyRun) {
 	return func(r *dependencyRun) { r.writeKey(path, value) }
+}
+
+// inWallet changes the wallet on the chain.
+func inWallet(change func(*uniswaptest.State)) func(*dependencyRun) {
+	return func(r *dependencyRun) { change(&r.chain().Head().State) }
 }
 
 func inCondition(c condition) func(*dependencyRun) {

@@ -87,6 +87,10 @@ func (r *dependencyRun) repair() {
 	check(os.Unsetenv("TAU_DOUBLE_FAULT"))
 	check(os.RemoveAll(r.dir + "/secrets/exchange/allowed-hosts"))
 	r.writeSecrets(r.dir, storeHost)
+	if r.venue == chainVenue {
+		writeWallet(r.dir)
+		r.chain().repair()
+	}
 	for path, value := range map[string]string{
 		"inbox/token": inboxToken, "hook/notify-url": "https://hook.example/events",
 		"strategy/token": inboxToken, "strategy/allowed-hosts": strategyHost,

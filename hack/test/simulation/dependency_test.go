@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -41,6 +42,8 @@ type dependencyCase struct {
 	venue    string
 	interval time.Duration
 	moment   faultMoment
+	// blockTime is 0 at an exchange.
+	blockTime time.Duration
 	// length is how long the fault lasts.
 	length time.Duration
 	// restartAfter, if set, is the time from the start of the fault to a further restart.
@@ -64,24 +67,42 @@ func (c dependencyCase) onlyInFullTier() bool {
 }
 
 func (c dependencyCase) String() string {
-	return fmt.Sprintf("%s,%s,%v,%s", c.fault.name, c.venue, c.interval, c.moment)
+	name := fmt.Sprintf("%s,%s,%v,%s", c.fault.name, c.venue, c.interval, c.moment)
+	if c.blockTime > 0 {
+		name += fmt.Sprint(",", c.blockTime)
+	}
+	return name
 }
 
+// venues returns those on which the fault runs.
+func (f *dependencyFault) venues() []string {
+	switch {
+	case f.onChain:
+		return []string{chainVenue}
+	case f.bothVenues:
+		return []string{"kraken", "binance"}
+	}
+	return []string{"kraken"}
+}
+
+// dependencyCases gives the cases on a chain each block time in turn.
 func dependencyCases() (all []dependencyCase) {
 	for _, f := range dependencyFaults {
-		for _, venue := range []string{"kraken", "binance"} {
+		for _, venue := range f.venues() {
 			for _, interval := range []time.Duration{15 * time.Second, 24 * time.Hour} {
 				for _, moment := range []faultMoment{whileFlat, whileHolding, flatRestarts, holderRestarts, stopIsHit} {
-					all = append(all, dependencyCase{
-						fault: f, venue: venue, interval: interval, moment: moment, length: 5 * time.Minute,
-					})
+					c := dependencyCase{fault: f, venue: venue, interval: interval, moment: moment, length: 5 * time.Minute}
+					if f.onChain {
+						c.blockTime = blockTimes[len(all)%len(blockTimes)]
+					}
+					if f.only == nil || f.only(c) {
+						all = append(all, c)
+					}
 				}
 			}
 		}
 	}
-	return slices.DeleteFunc(all, func(c dependencyCase) bool {
-		return c.venue == "binance" && !c.fault.bothVenues || c.fault.only != nil && !c.fault.only(c)
-	})
+	return all
 }
 
 func dependencyCaseNamed(name string) dependencyCase {
@@ -150,6 +171,9 @@ func (c dependencyCase) run(t *testing.T) []string {
 	httpx.Bind = r.bind
 
 	setUp := script{venue: c.venue, interval: c.interval, traits: []string{"stop", "cluster"}}
+	if c.venue == chainVenue {
+		setUp.traits = []string{"cluster", blockTraits[c.blockTime]}
+	}
 	setUp.more = []string{c.fault.spec, "strategy: {silentTicks: 0}"}
 	if c.daily() && c.fault.spec != pushedSpec {
 		setUp.more = append(setUp.more, candlesSpec)
@@ -251,6 +275,8 @@ func (r *dependencyRun) judgeAt(at time.Duration) error {
 		case c.fault.halts && s.state == v1alpha1.StatePending: // It keeps starting over.
 		case !s.alarm || !regexp.MustCompile(c.fault.names).MatchString(s.text):
 			return fmt.Errorf("expected an alarm that names %q, found %+v", c.fault.names, s)
+		case c.venue == chainVenue && strings.Contains(s.text, "API key"):
+			return fmt.Errorf("expected no word of an API key, found %+v", s)
 		case stalled != c.fault.mustFix && !restarted:
 			return fmt.Errorf("expected Stalled to be %t, found %+v", c.fault.mustFix, s)
 		}

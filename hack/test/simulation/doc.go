@@ -185,8 +185,8 @@
 // The runs above draw many faults, but nearly one manifest. A seed of the swarm draws a trial: a
 // valid manifest from the whole schema, one to five price sources, a few faults, and one move of
 // the true price after the buy. Every odd seed has a faulty source and a stop-loss. Some trials
-// have a second trade or a RiskPolicy, and some run the simulated Kraken under Uniswap's rule for
-// prices. The exchange's books and the true price must show eight properties:
+// have a second trade or a RiskPolicy, and some trade on a chain.
+// The exchange's books and the true price must show eight properties:
 //
 //  1. If the price stays below the stop for a minute and one stop check, the position is sold.
 //  2. A flatten, or a flat that the daemon has received, sells within a minute.
@@ -237,6 +237,15 @@
 //
 //	go test ./hack/test/simulation -run 'BrokenDependency/private-key-wrong,kraken,24h' -args -trace
 //
+// # Chains
+//
+// The venue uniswap is a chain with blocks of 12 s, or with the traits blocks2s and blocks250ms. Its pool
+// follows the market at each block. fake_chain_test.go has its events, and chain_test.go has the fixed
+// cases and the random runs. The swarm, the twin runs and the broken dependencies have chains too.
+//
+//	go test ./hack/test/simulation -run Script -script 'uniswap 1m: hold booked leasttip=2 fall=350'
+//	hack/go test ./hack/test/simulation -v -run 'SurvivesAnyFaultsLong|OnChainsLong' -seeds 0-300 -timeout 1h
+//
 // # Failures
 //
 // A failing script or trial is printed as the command that repeats it with a trace. Unless it is a
@@ -250,8 +259,8 @@
 //
 // # Limitations
 //
-// The exchanges are krakentest and binancetest. The paper venue has no books outside the daemon, so
-// it is judged by the fills in the ledger. There is no Uniswap, real Tau binary or running
+// The venues are krakentest, binancetest and uniswaptest. The paper venue has no books outside the daemon, so
+// it is judged by the fills in the ledger. There is no real Tau binary or running
 // operator, and scripts do not use the ports of the daemon. A crash loses no write that
 // was not synced: see hack/test/integration/crash for that. The rate limit is judged only until the
 // first restart.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -23,15 +24,36 @@ var openOrderPhases = map[string]string{
 	"sale fails":      "hold wait=20s reduce=50 lostrequest=order sent=3",
 }
 
+// transactionPhases is openOrderPhases for a chain.
+var transactionPhases = map[string]string{
+	"buy sent":       "sent=1",
+	"buy unanswered": "lostreply=order sent=1",
+	"buy executed":   "hold",
+	"buy fails":      "frontrun=1 sent=1",
+	"buy and crash":  "die=order sent=1",
+	"buy booked":     "hold booked",
+	"sale sent":      "hold booked leasttip=1 fall=350 sent=2",
+	"sale executed":  "hold booked fall=350 sent=2 wait=13s",
+	"sale fails":     "hold booked frontrun=1 fall=350 sent=2",
+}
+
 // exitCause is a way to end a position. One with a spec has a cause that the world can't see.
 type exitCause struct{ name, traits, events, spec string }
+
+// The causes with an exception in exitCause.run.
+const (
+	deletion = "delete"
+	drawdown = "drawdown"
+)
 
 var exitCauses = []exitCause{
 	{events: "flatten"},
 	{events: "flatten wait=6s crash"},
 	{events: "operator=flatten", traits: "cluster"},
 	{events: "killswitch=Flatten", traits: "cluster"},
+	{events: deletion, traits: "cluster"},
 	{name: "stop", events: "hold fall=350"},
+	{name: drawdown, events: "hold fall=290", spec: "risk: {maxDrawdownBps: 40}"},
 	// A run begins at 23:57.
 	{name: "hours", spec: "onStop: Flatten\nrisk: {tradingHours: {from: '23:00', to: '23:58', timeZone: UTC}}"},
 }
@@ -45,13 +67,24 @@ func dailyScript(venue, traits, events string) script {
 func shortenHold(w *world) { w.interval = 2 * time.Minute }
 
 func TestEveryExitWorksInEveryPhaseOfAnOrder(t *testing.T) {
-	for _, venue := range []string{"kraken", "binance"} {
-		for phase, before := range openOrderPhases {
+	for _, at := range []struct {
+		venue, traits string
+		phases        map[string]string
+	}{
+		{"kraken", "stop", openOrderPhases},
+		{"binance", "stop", openOrderPhases},
+		{chainVenue, "", transactionPhases},
+		{chainVenue, "blocks2s", transactionPhases},
+	} {
+		for phase, before := range at.phases {
 			for _, c := range exitCauses {
 				name := phase + "/" + cmp.Or(c.name, c.events)
-				if tier.Runs(t, name == "buy unanswered/flatten" || name == "stop rests/hours") {
-					t.Run(venue+"/"+name, func(t *testing.T) { c.run(t, venue, before) })
+				sampled := name == "buy unanswered/flatten" || name == "stop rests/hours"
+				if name == "buy and crash/"+deletion || !tier.Runs(t, sampled) { // No daemon is left to sell.
+					continue
 				}
+				c.traits += " " + at.traits
+				t.Run(at.venue+" "+at.traits+"/"+name, func(t *testing.T) { c.run(t, at.venue, before) })
 			}
 		}
 	}
@@ -64,18 +97,31 @@ func TestEveryExitWorksInEveryPhaseOfAnOrderLong(t *testing.T) {
 
 // run expects a sale without a quarantine, if the cause follows the events before.
 func (c exitCause) run(t *testing.T, venue, before string) {
-	s := dailyScript(venue, "stop "+c.traits, before+" "+c.events)
+	events := c.events
+	if strings.Contains(before, "fall") { // The position may be sold already.
+		events = strings.TrimPrefix(events, "hold ")
+	}
+	s := dailyScript(venue, c.traits, before+" "+events)
 	s.more = []string{c.spec}
 	prepare := func(w *world) {
 		shortenHold(w)
 		if c.spec != "" {
 			w.traits = append(w.traits, "signal")
 		}
+		if c.name == drawdown {
+			w.dropInvariant("needs the user only for a cause")
+		}
 	}
 	r := runPrepared(t, s, s.command(), traceOutput(), prepare, func(w *world) {
 		w.fail("sells", expect(!w.holding(), "expected a sale, found the fills %q", w.fills()))
-		w.fail("stays calm", expect(!slices.Contains(w.owner.events, "problem:Quarantined"),
+		// A daemon that is being deleted ticks every second, so a sale that waits soon counts as stalled.
+		mayQuarantine := c.name == drawdown || c.events == deletion
+		w.fail("stays calm", expect(mayQuarantine || !slices.Contains(w.owner.events, "problem:Quarantined"),
 			"expected no quarantine, found %q", w.owner.texts))
+		if venue == chainVenue && c.events == deletion { // The pod may end before the sale is final.
+			return
+		}
+		w.await(time.Minute, func() bool { return !w.unsettled })
 		stopForGood(w)
 		w.judgeEnd()
 	})
@@ -84,14 +130,39 @@ func (c exitCause) run(t *testing.T, venue, before string) {
 	}
 }
 
+// A step sells a position of which the kernel knows nothing, as after a buy that filled late. No start may
+// pass through that state.
+func TestNoRestartRestoreOrEditLooksLikeALateFill(t *testing.T) {
+	for _, events := range []string{"restart", "crash=torn", "edit=capital700", "disklost=now", "rule=edited"} {
+		for _, venue := range []string{"kraken", chainVenue} {
+			if !tier.Runs(t, venue == "kraken" && events == "disklost=now") {
+				continue
+			}
+			s := dailyScript(venue, "cluster archive rules", "hold booked wait=20s "+events+" wait=2m")
+			r := runPrepared(t, s, s.command(), traceOutput(), shortenHold, func(w *world) {
+				w.fail("keeps the position", expect(w.fills() == "buy" && w.starts > 1,
+					"expected a second start and no sale, found %d starts and the fills %q", w.starts, w.fills()))
+			})
+			if r.failure != nil {
+				t.Errorf("%s\n%s", r.failure, s.command())
+			}
+		}
+	}
+}
+
+func TestNoRestartRestoreOrEditLooksLikeALateFillLong(t *testing.T) {
+	tier.Long(t)
+	TestNoRestartRestoreOrEditLooksLikeALateFill(t)
+}
+
 func TestKeepCoinsHoldsBackTheRetryOfAnOpenSale(t *testing.T) {
-	for _, venue := range []string{"kraken", "binance"} {
-		s := dailyScript(venue, "", "hold wait=20s lostrequest=order fall=350 sent=2 keepcoins")
+	for venue, failure := range map[string]string{
+		"kraken": "lostrequest=order", "binance": "lostrequest=order", chainVenue: "frontrun=1",
+	} {
+		s := dailyScript(venue, "", "hold wait=20s "+failure+" fall=350 sent=2 keepcoins")
 		prepare := func(w *world) {
 			shortenHold(w)
-			w.invariants = slices.DeleteFunc(slices.Clone(invariants), func(i invariant) bool {
-				return i.name == "sells in time"
-			})
+			w.dropInvariant("sells in time")
 		}
 		r := runPrepared(t, s, s.command(), traceOutput(), prepare, func(w *world) {
 			w.fail("keeps the coins", expect(w.fills() == "buy", "expected no sale, found the fills %q", w.fills()))

@@ -26,6 +26,7 @@ var (
 	venueFaults = strings.Fields(`dip=500/13s dip=1200/3s dip=1200/40s dip=3000/13s dip=8700/40s
 		ticker=stuck ticker=stuck ticker=500 ticker=2000 ticker=-500 ticker=-2000 ticker=down
 		basis=30 basis=-30 basis=-120`)
+	chainFaults = strings.Fields("leasttip=0.5 basefee=3 suggest=0 misses=1 private behind=1 unindexed=1")
 	// These are rows of kinds, except for far, which delays every response.
 	otherFaults = strings.Fields(`depth=0.03 outage=20s noqueries=20s closed=40s lostreply=order
 		lostrequest=order reset=cancel slow=read limited=order lag=8s silence blocklog clock=3s clock=-30s
@@ -57,12 +58,32 @@ func drawTrial(t *testing.T, seed uint64) trial {
 		c.drawFaults(r)
 		c.drawSettings(r)
 		c.drawOptions(r)
+		if c.venue == poolVenue {
+			c.drawChain(r)
+		}
 		if seed%2 == 1 && !c.sellsDespiteAFaultySource() {
 			continue
 		}
 		if _, err := c.load(t); err == nil {
 			return c
 		}
+	}
+}
+
+// drawChain draws the block time, and perhaps a setting and a fault of the chain. A pool has no ticker
+// that could differ from its price.
+func (c *trial) drawChain(r *rand.Rand) {
+	if trait := blockTraits[pick(r, blockTimes...)]; trait != "" {
+		c.options = append(c.options, trait)
+	}
+	c.faults = slices.DeleteFunc(c.faults, func(f fault) bool { return f.name == "ticker" })
+	for _, field := range slices.Sorted(maps.Keys(chainValues)) {
+		if chance(r, 20) {
+			c.settings = append(c.settings, setting{field, pick(r, jsonItems(chainValues[field].usual)...)})
+		}
+	}
+	if chance(r, 50) {
+		c.faults = append(c.faults, must(parseFault(pick(r, chainFaults...))))
 	}
 }
 
@@ -174,7 +195,7 @@ func (c *trial) drawSettings(r *rand.Rand) {
 func (c trial) allows(s setting) bool {
 	switch s.field {
 	case "economics.burnShareBps", "venue.paper.latency", "venue.paper.slippageBps":
-		return c.venue == paperVenue
+		return c.venue == paperVenue || c.venue == poolVenue && s.field == "economics.burnShareBps"
 	case "economics.tradeShareBps":
 		return c.value("economics.tradeQuantity") == ""
 	case "oracle.minQuorum":

@@ -76,6 +76,11 @@ func playTrial(t *testing.T, c trial, trace io.Writer, play func(*swarmWorld)) v
 	if c.has(underPolicy) {
 		setUp.traits = []string{"cluster"}
 	}
+	for _, trait := range blockTraits {
+		if c.has(trait) {
+			setUp.traits = append(setUp.traits, trait)
+		}
+	}
 	runPrepared(t, setUp, c.command(), trace, s.prepare, func(*world) {
 		play(s)
 		s.judgeLease()
@@ -108,9 +113,6 @@ func (s *swarmWorld) prepare(w *world) {
 }
 
 func (s *swarmWorld) adjustConfig(c *config.Config) {
-	// No manifest selects the rule of a pool without a chain, but the daemon reads only this
-	// parameter.
-	c.Params.Pool = s.trial.venue == poolVenue
 	s.commitTimeout = loop.CommitTimeout(c)
 	if c.Strategy.Inbox != nil {
 		c.Strategy.Inbox.Listen = inboxAddress
@@ -240,7 +242,7 @@ var candlePath = regexp.MustCompile(`(?i)/(candles|klines|ohlc)`)
 // serve is world.intercept. It leaves only the venue's true responses to the world.
 func (s *swarmWorld) serve(rw http.ResponseWriter, r *http.Request, body []byte) bool {
 	n := s.sourceAtHost(r.Host)
-	atVenue := streamtest.Hosts[r.Host] == s.venue
+	atVenue := streamtest.Hosts[r.Host] == s.venue || r.Host == nodeHost
 	if atVenue && s.trial.has(slowFromBuy) {
 		s.delayFromBuy(r, body)
 	}

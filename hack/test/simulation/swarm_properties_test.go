@@ -211,7 +211,11 @@ func (s *swarmWorld) judgeTrade(tr *trade) {
 
 	risk := &s.spec.Risk
 	economics := &s.spec.Economics
-	feesAreRight := s.trial.venue == paperVenue || min(*economics.FeeBpsBuy, *economics.FeeBpsSell) >= feeBps
+	fee := int32(feeBps)
+	if s.trial.venue == poolVenue {
+		fee = poolFeeBps
+	}
+	feesAreRight := s.trial.venue == paperVenue || min(*economics.FeeBpsBuy, *economics.FeeBpsSell) >= fee
 	hasNoStop := risk.StopLossBps == nil && risk.TrailingStopBps == nil
 	aboveFloor := tr.lowest >= tr.floor && (o.lowestSale == 0 || o.lowestSale >= tr.floor)
 	if feesAreRight && (hasNoStop || aboveFloor) {

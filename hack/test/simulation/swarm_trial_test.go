@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,8 +31,8 @@ type trial struct {
 // The venues that need special treatment.
 const (
 	paperVenue = "paper"
-	// poolVenue is the simulated Kraken under Uniswap's rule for prices. As on Uniswap, the agent
-	// has no exchange stop, and the venue is not among its sources.
+	// poolVenue is the simulated chain. The agent has no exchange stop, and the pool is not among its
+	// sources.
 	poolVenue = "pool"
 )
 
@@ -59,7 +60,9 @@ const (
 	priceOf100 = "at100"
 )
 
-var trialOptions = []string{secondTrade, underPolicy, earlyFaults, slowFromBuy, afterRise, priceOf100}
+// trialOptions include the traits for a chain's block time.
+var trialOptions = slices.AppendSeq(
+	[]string{secondTrade, underPolicy, earlyFaults, slowFromBuy, afterRise, priceOf100}, maps.Values(blockTraits))
 
 // exchangeSources are the sources that oracle.exchanges names. They have streams.
 var exchangeSources = map[byte]string{'K': "Kraken", 'B': "Binance", 'C': "Coinbase", 'S': "Bitstamp"}
@@ -128,7 +131,7 @@ func (c trial) hasFaultySource() bool {
 // simulatedVenue returns the key in venues of the exchange that serves the trial.
 func (c trial) simulatedVenue() string {
 	if c.venue == poolVenue {
-		return "kraken"
+		return chainVenue
 	}
 	return c.venue
 }
@@ -157,7 +160,7 @@ var replaces = map[string]string{
 func (c trial) spec() []string {
 	spec := []string{swarmSpec, venues[c.simulatedVenue()], c.sourcesSpec()}
 	if c.venue == poolVenue {
-		spec = append(spec, "risk: {exchangeStop: false}")
+		spec = append(spec, "tick: {deadline: 48s}") // Otherwise few manifests would buy on a slow chain.
 	}
 	for _, s := range c.settings {
 		names := strings.Split(s.field, ".")

@@ -92,6 +92,12 @@ var swarmValues = map[string]fieldValues{
 	"venue.paper.slippageBps": {"5", "40, 300"},
 }
 
+// chainValues are drawn only for a pool.
+var chainValues = map[string]fieldValues{
+	"venue.uniswapV2.confirmations": {usual: "1, 3"},
+	"venue.uniswapV2.gasMarginBps":  {usual: "0, 50000"},
+}
+
 // decisionlessFields lists the fields and sections that reach no decision, each with the reason.
 var decisionlessFields = map[string]string{
 	"ledger.retention":              "It only removes old records.",
@@ -112,12 +118,11 @@ var decisionlessFields = map[string]string{
 var unsimulatedFields = map[string]string{
 	"engine":                   "There is no Tau binary, and the proof covers other specs.",
 	"ledger.archive":           "The scripts with the trait archive cover it.",
-	"oracle.sources.chainlink": "There is no chain. Its quotes are those of a JSON source with a time.",
+	"oracle.sources.chainlink": "No contract serves it. Its quotes are those of a JSON source with a time.",
 	"oracle.sources.pyth":      "There is no Pyth server. Its quotes are those of a JSON source with a time.",
 	"oracle.sources.replay":    "Its price does not follow the true price.",
 	"oracle.sources.simulated": "Its price does not follow the true price.",
-	"oracle.sources.uniswapV2": "There is no chain. Its quotes are those of a JSON source with a time.",
-	"venue.uniswapV2":          "There is no chain. The venue pool has its rule for prices.",
+	"oracle.sources.uniswapV2": "No contract serves it. Its quotes are those of a JSON source with a time.",
 }
 
 // jsonItems returns the items of a YAML list in JSON.
@@ -147,9 +152,12 @@ func addPaths(paths map[string]bool, path string, node any) {
 
 // drawablePaths returns the paths of all fields that the manifest of some trial has.
 func drawablePaths() map[string]bool {
-	trials := []trial{{venue: "binance", sources: "B"}}
+	trials := []trial{{venue: "binance", sources: "B"}, {venue: poolVenue, sources: "C"}}
 	for letter := range jsonSources {
 		trials = append(trials, trial{venue: "kraken", sources: string(letter)})
+	}
+	for field, values := range chainValues {
+		trials = append(trials, trial{venue: poolVenue, sources: "C", settings: []setting{{field, jsonItems(values.usual)[0]}}})
 	}
 	for field, values := range swarmValues {
 		for _, value := range append(jsonItems(values.usual), jsonItems(values.extreme)...) {

@@ -95,6 +95,7 @@ func (m *twinMarket) sell(qty, share, bid fixed.Value) bool {
 func (m *twinMarket) flows() (cash, sold fixed.Value) {
 	cash = m.proceeds
 	for _, o := range m.books().orders {
+		cash -= o.gas
 		switch {
 		case o.side == core.Sell:
 			cash += o.cost - o.total.Fee

@@ -136,9 +136,12 @@ func (w *twin) write(name, text string) { (&portfolioWorld{dir: w.dir}).write(na
 
 func (w *twin) openMarkets() {
 	quote := "USD"
-	if w.venue == "kraken" {
+	switch w.venue {
+	case "kraken":
 		w.openKraken()
-	} else {
+	case chainVenue:
+		w.openChain()
+	default:
 		quote = "USDT"
 		w.openBinance()
 	}
@@ -387,7 +390,7 @@ func (w *twin) unreachable(host string) bool {
 }
 
 func (w *twin) inMaintenance(host string) bool {
-	return streamtest.Hosts[host] == w.venue && w.during(maintenance)
+	return (streamtest.Hosts[host] == w.venue || host == nodeHost) && w.during(maintenance)
 }
 
 func (w *twin) dial(ctx context.Context, p *process, address string) (net.Conn, error) {
@@ -487,6 +490,8 @@ func (w *twin) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 		rw.WriteHeader(http.StatusServiceUnavailable)
 	case inPath("/candles") || inPath("/klines") || inPath("/OHLC"):
 		w.serveCandles(rw, r)
+	case r.Host == nodeHost:
+		w.exchange.ServeHTTP(rw, r)
 	case source == w.venue && !streamtest.IsHandshake(r):
 		w.serveExchange(rw, r, body)
 	default:

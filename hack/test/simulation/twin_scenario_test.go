@@ -68,6 +68,8 @@ type setUp struct {
 	parts bool
 	// interval is that of a signal run, and otherwise 0.
 	interval time.Duration
+	// blockTime is 0 at an exchange.
+	blockTime time.Duration
 }
 
 // setUps lack their venue. Each serves four seeds in a row.
@@ -134,17 +136,29 @@ func (s setUp) price(market int, at time.Duration) fixed.Value {
 
 // stopLossBps returns that of the file.
 func (s setUp) stopLossBps() int64 {
-	if s.venue == "kraken" && !s.pushed() {
+	if s.venue != "binance" && !s.pushed() {
 		return 1000
 	}
 	return 500
+}
+
+// initFile returns the file that taud init writes. For Uniswap, it is Kraken's with the edits of the guide.
+// It also keeps its position through a long outage, which by default sells one that has no exchange stop.
+func (s setUp) initFile() string {
+	if s.venue != chainVenue {
+		return string(must(initFiles.ReadFile("testdata/" + s.venue + "-" + s.file + ".yaml")))
+	}
+	s.venue = "kraken"
+	return strings.NewReplacer("{kraken: {secretRef: {name: kraken}}}", chainVenueSpec,
+		"feeBpsBuy: 80", "feeBpsBuy: 30", "feeBpsSell: 80", "feeBpsSell: 30\n      gasUnitCost: '2'",
+		"exchanges:", "maxAgeHeld: 2h\n      exchanges:").Replace(s.initFile())
 }
 
 // manifest returns the file of taud init with the edits of docs/trading/live.md. A service replaces the
 // program, because a child process has no virtual time. A run is too short for candles of 4h, and has
 // daily ones only if its story fits them.
 func (s setUp) manifest() string {
-	text := string(must(initFiles.ReadFile("testdata/" + s.venue + "-" + s.file + ".yaml")))
+	text := s.initFile()
 	text = regexp.MustCompile(`(?s)program:.*?\{name: eth-strategy\}`).
 		ReplaceAllString(text, `http: {url: "https://strategy.example"}`)
 	text = regexp.MustCompile(`interval: \d+h`).
@@ -233,10 +247,8 @@ func seconds(r *rand.Rand, from, to int) time.Duration {
 	return time.Duration(from+r.IntN(to-from+1)) * time.Second
 }
 
-// drawDay puts an event on every close, and more after it. A long one fills the rest of each hour,
-// because a daemon that works takes far more of the test's time than one that sleeps.
+// drawDay returns a day at an exchange.
 func drawDay(seed uint64) day {
-	r := rand.New(rand.NewPCG(seed, 2))
 	d := day{setUp: setUps[seed/4%uint64(len(setUps))], streams: seed%7 == 1, neighbours: hasNeighbours(seed)}
 	d.venue = []string{"kraken", "binance"}[seed%2]
 	owner := rand.New(rand.NewPCG(seed, 3))
@@ -244,6 +256,16 @@ func drawDay(seed uint64) day {
 	if seed%5 == 2 { // a minority, because the twins' trades differ after it
 		sale = d.drawHandSale(owner)
 	}
+	d.drawIncidents(seed, sale, owner)
+	d.drawActs(owner)
+	return d
+}
+
+// drawIncidents puts an event on every close, and more after it. A long one fills the rest of each hour,
+// because a daemon that works takes far more of the test's time than one that sleeps. owner draws the
+// details of the sale, if there is one.
+func (d *day) drawIncidents(seed uint64, sale handSale, owner *rand.Rand) {
+	r := rand.New(rand.NewPCG(seed, 2))
 	saleStory := d.storyAt(sale.market, 0)
 	free := dayBegins + 30*time.Second
 	schedule := func(i incident) {
@@ -292,8 +314,6 @@ func drawDay(seed uint64) day {
 	for d.events() < 20 {
 		addShort()
 	}
-	d.drawActs(owner)
-	return d
 }
 
 // drawIncident returns a disruption with what may come with it, which ends up to 50 s later.
