@@ -44,6 +44,8 @@ const (
 	// ResolutionContradicted: the venue reports another outcome than the user stated. Always
 	// Manual.
 	ResolutionContradicted Code = "ResolutionContradicted"
+	// ChainReorganized: a reorganisation has undone or changed a booked transaction. Always Manual.
+	ChainReorganized Code = "ChainReorganized"
 	// StopRejected: the venue rejected the exchange stop. Always Manual.
 	StopRejected Code = "StopRejected"
 	// SlippageExceeded: an order was filled at a price worse than its limit.
@@ -81,8 +83,8 @@ func Codes() []Code {
 	return []Code{
 		OracleStale, PriceMove, ClockSkew, GuardError, NoVerdict, EngineDisagreement, WitnessDisagreement,
 		InvariantBroken, Stalled, PreTradeDenied, OrderRejected, OrderAmbiguous,
-		ResolutionContradicted, StopRejected, SlippageExceeded, SettlementMismatch, ReplayAlert, PositionMismatch,
-		BalanceLow,
+		ResolutionContradicted, ChainReorganized, StopRejected, SlippageExceeded, SettlementMismatch, ReplayAlert,
+		PositionMismatch, BalanceLow,
 		PositionGone, VenueUnreachable, ClockStep, TickOverrun, DiskLow, BidBelowFloor, LedgerDamaged, RiskHalted,
 	}
 }

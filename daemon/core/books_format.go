@@ -71,6 +71,7 @@ type Accounts struct {
 	Halted         string           `json:"halted,omitempty"`
 	Latch          Latch            `json:"latch,omitzero"`
 	Switch         Switch           `json:"switch,omitzero"`
+	Chain          ChainState       `json:"chain,omitzero"`
 }
 
 func (s *State) accounts() Accounts {
@@ -96,6 +97,7 @@ func (s *State) accounts() Accounts {
 		Halted:         s.Halted,
 		Latch:          s.Latch,
 		Switch:         s.Switch,
+		Chain:          s.Chain,
 	}
 }
 
@@ -143,7 +145,7 @@ func (s *State) Books() *Books {
 func (b *Books) State() State {
 	return State{
 		Position: b.Position, Exit: b.Exit, StoppedOut: b.StoppedOut, BuyUnfilled: b.BuyUnfilled,
-		Remainder: b.Remainder, Covered: b.Covered,
+		Remainder: b.Remainder, Covered: b.Covered, Chain: b.Chain,
 		Precision: b.Precision, BurnArmed: b.BurnArmed, TradePnL: b.TradePnL, RealizedPnL: b.RealizedPnL,
 		Burned: b.Burned, Cash: b.Cash, Capital: b.Capital,
 		Peak: b.Peak, Losses: b.Losses, DayStart: b.DayStart, Trades: b.Trades, Quarantine: b.Quarantine,

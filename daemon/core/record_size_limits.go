@@ -30,6 +30,8 @@ const (
 	maxStatusText = 32
 	// maxVolumeText limits the decimal text of a candle's volume.
 	maxVolumeText = 64
+	// maxChainText limits a hash, which has 66 characters, and an amount of 256 bits in decimal.
+	maxChainText = 88
 	// maxEngineText limits an engine's error text. It leaves room for the Tau binary's diagnostics.
 	maxEngineText = 1536
 )
@@ -105,6 +107,10 @@ func (o *Observation) Clip() {
 	}
 	if u := o.Unresolved; u != nil {
 		u.Err = Clip(u.Err)
+		if tx := u.Transaction; tx != nil {
+			tx.Hash = clipJSON(tx.Hash, maxChainText)
+			tx.State = TransactionState(clipJSON(string(tx.State), maxStatusText))
+		}
 	}
 	var events []Anomaly
 	for _, a := range o.Events {
@@ -188,6 +194,11 @@ func (b *Boot) Clip() {
 // Fills beyond the limit are merged into one.
 func (out *Outcome) Clip() {
 	out.Reason = Clip(out.Reason)
+	receipt := &out.Chain.Receipt
+	for _, text := range []*string{&receipt.Tx, &receipt.BlockHash, &receipt.Base, &receipt.Quote} {
+		*text = clipJSON(*text, maxChainText)
+	}
+	out.Chain.Abandoned = HashesOf(out.Chain.Abandoned.All())
 	if r := out.Resolution; r != nil {
 		r.By = clipJSON(r.By, maxShortText/2)
 	}

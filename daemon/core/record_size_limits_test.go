@@ -205,6 +205,7 @@ func largestRecords(t *rapid.T, text string) map[string][]byte {
 	snapshot := inflate[core.Snapshot](text)
 	s := &snapshot.State
 	s.OutcomeAnomalies = pending
+	s.Chain = clipped[core.Outcome](text).Chain
 	s.Strategy.Seen = seen(text)
 	s.Strategy.Waiting = tick.Facts.Waiting
 	s.Halted = clipped[core.Command](text).Halt

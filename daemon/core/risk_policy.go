@@ -213,6 +213,12 @@ func (s *State) slippage(p *Params) (normal, emergency int64) {
 	return min(normal, tighter(normal, l.SlippageBps)), tighter(emergency, l.EmergencySlippageBps)
 }
 
+// ForcedSlippageBps returns how far below the market a forced sell may execute.
+func (s *State) ForcedSlippageBps(p *Params) int64 {
+	normal, emergency := s.slippage(p)
+	return max(normal, emergency)
+}
+
 // tighter returns the lower of bps and ceiling. A bps of 0 or a nil ceiling means no limit.
 func tighter(bps int64, ceiling *int32) int64 {
 	if ceiling == nil || bps > 0 && bps < int64(*ceiling) {

@@ -110,8 +110,8 @@ type Observation struct {
 	// this tick has learned that the exchange stop has ended. Either may have delayed an exit from
 	// the previous tick.
 	Reconciled bool `json:"reconciled,omitempty"`
-	// Unresolved is the order whose status the venue failed to report, or nil. It only explains the
-	// tick, and affects no decision.
+	// Unresolved is the order whose status the venue failed to report, an open order on a chain, or nil.
+	// Apart from the wait for a block, which is no stall, it only explains the tick.
 	Unresolved *UnresolvedOrder `json:"unresolved,omitempty"`
 	// Verified is the ID of a manually resolved order whose final status the venue has now reported.
 	// Reported has its totals, if the report has any.

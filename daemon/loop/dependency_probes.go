@@ -5,12 +5,13 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // This file keeps the status of the venue, the price sources and the disk current, although the
-// next tick may be a day away. A probe only reads. It runs no tick, so it can't cause a sale or a
-// quarantine, and it never runs while an exit or an order is under way.
+// next tick may be a day away. A probe only reads. It causes no sale and no quarantine, unless it finds
+// that a chain has changed a booked transaction. It never runs while an exit or an order is under way.
 
 // probeInterval is the time between two probes. With v1alpha1.ProblemGrace added, a fault shows in
 // the resource within three minutes.
@@ -27,6 +28,8 @@ func firstProbe(t *config.Tick) time.Duration {
 type Dependencies struct {
 	// Venue is zero unless the venue is a venue.Prober.
 	Venue venue.Access
+	// Chain is zero unless the venue is a venue.Chain.
+	Chain venue.Obstacles
 	// AnotherAccount is set if the API key belongs to another account than the position.
 	AnotherAccount bool
 	// NoQuorum is why the last reading had no quorum of fresh prices, or "".
@@ -45,6 +48,7 @@ func (s Status) Dependencies() (d Dependencies) {
 	if prober, ok := l.Executor.Venue.(venue.Prober); ok {
 		d.Venue = prober.Access()
 	}
+	d.Chain = l.Executor.Obstacles()
 	d.AnotherAccount = l.Executor.AnotherAccount()
 	d.NoQuorum = l.prices.noQuorum
 	d.DiskFull = l.maintenance.DiskFull()
@@ -53,8 +57,12 @@ func (s Status) Dependencies() (d Dependencies) {
 
 // probe reads what no tick and no stop check has read lately. flat is true without a position or an
 // order that may be open.
-func probe(ctx context.Context, p *prices, at venue.Venue, flat bool) {
-	if prober, ok := at.(venue.Prober); ok && p.Leadership.Margin() > 0 {
+func probe(ctx context.Context, p *prices, e *execution.Executor, flat bool) {
+	if e.OnChain() && p.Leadership.Margin() > 0 {
+		e.ProbeChain(ctx)
+		p.Leadership.Progress()
+	}
+	if prober, ok := e.Venue.(venue.Prober); ok && p.Leadership.Margin() > 0 {
 		limit := readingTime // A stop check may be waiting.
 		if flat {
 			limit = p.InputTime()

@@ -322,7 +322,7 @@ func TestNextPause(t *testing.T) {
 		{"a new stop", core.State{Position: held, Open: stop(core.StopPendingNew)}, 5000, 0, 1500 * ms, 2000 * ms},
 		{"a cancel", core.State{Position: held, Open: stop(core.StopPendingCancel)}, 5000, 0, 1500 * ms, 2000 * ms},
 	} {
-		if got := loop.NextPause(c.last, &c.state, &core.Params{StopWaitMS: c.waitMS}, c.now); got != c.want {
+		if got := loop.NextPause(c.last, &c.state, &core.Params{StopWaitMS: c.waitMS}, c.now, false); got != c.want {
 			t.Errorf("%s: want %v after %v, got %v", c.name, c.want, c.last, got)
 		}
 	}

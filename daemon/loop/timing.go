@@ -20,6 +20,9 @@ const (
 	// stopPause is the time between two queries of a working exchange stop. If exchange stops are
 	// enabled, it also caps the retry backoff while a position is exiting or lacks its stop.
 	stopPause = 10 * time.Second
+	// blockPause is the longest time between two polls of a transaction. Nothing can be sold until it is
+	// final, and a sale that has missed a block needs its next offer before the following one.
+	blockPause = 3 * time.Second
 	// movePause is the time between two attempts to move an exchange stop that could not be moved
 	// earlier. Even with stopPause added, a retry follows within a minute.
 	movePause = 45 * time.Second

@@ -94,6 +94,8 @@ type Facts struct {
 	Denial error
 	// Reserves are what a round trip uses up besides the quote balance.
 	Reserves []Reserve
+	// Chain is nil at an exchange, and if the wallet could not be read.
+	Chain *ChainFacts
 }
 
 // Right is a permission of an API key.

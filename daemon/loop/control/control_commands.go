@@ -177,6 +177,10 @@ func incidentKind(s *core.State) string {
 // confirmFlatten responds to the flatten requests once the tick's order has an outcome. A flatten
 // succeeds only if nothing is held or open.
 func (k *Handler) confirmFlatten() {
+	const nothingHeld = "nothing is held, and nothing is bought until you resume"
+	if len(k.responses) == 0 || k.awaitsBlock() {
+		return
+	}
 	goesOn := ". Your request to sell everything stays in effect until you resume. See the status"
 	switch {
 	case !k.State.Latch.Flattened:
@@ -188,6 +192,15 @@ func (k *Handler) confirmFlatten() {
 		u := k.Orders.Unresolved()
 		orders := k.Orders.Reconciling()
 		switch {
+		case u.Mined() && u.Side == core.Sell:
+			r.Done = true
+			r.Text = fmt.Sprintf("%s (transaction %s). Nothing is bought until you resume",
+				explain.Transaction(u.Side, *u.Transaction), u.Transaction.Hash)
+		case u != nil && u.Side == core.Burn:
+			r.Done = true
+			r.Text = nothingHeld
+		case u != nil && u.Transaction != nil:
+			r.Text = explain.WithDetail(explain.Transaction(u.Side, *u.Transaction), u.Err) + goesOn
 		case u != nil:
 			r.Text = fmt.Sprintf("the position is unknown, because %s %s has no final status (%s)",
 				u.Side, u.ID, cmp.Or(u.Err, "pending")) + goesOn
@@ -200,7 +213,7 @@ func (k *Handler) confirmFlatten() {
 			r.Text = k.position() + " is not sold yet" + goesOn
 		default:
 			r.Done = true
-			r.Text = "nothing is held, and nothing is bought until you resume"
+			r.Text = nothingHeld
 			if r.held > 0 && k.State.Cash > r.cash { // a write-off brings no cash
 				r.Text = fmt.Sprintf("closed its position of %s, and the trade's PnL is %s. "+
 					"Apart from any remainder too small to sell, %s",
@@ -211,3 +224,14 @@ func (k *Handler) confirmFlatten() {
 	}
 	k.responses = nil
 }
+
+// awaitsBlock reports whether the next blocks of a chain decide if a flatten succeeds. Its response waits
+// for them, so that the command does not report a healthy sale as a failure.
+func (k *Handler) awaitsBlock() bool {
+	u := k.Orders.Unresolved()
+	inForce := k.State.Latch.Flattened && k.State.Halted == ""
+	return inForce && u.UnderWay() && u.Err == "" && (u.Side == core.Buy || u.Side == core.Sell && !u.Mined())
+}
+
+// AfterPoll responds to the flattens that have waited for a block. Call it after work between ticks.
+func (k *Handler) AfterPoll() { k.confirmFlatten() }

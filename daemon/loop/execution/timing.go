@@ -10,14 +10,17 @@ import (
 // tick.deadline, and venue/timing.go has the longer times for a slow exchange.
 
 const (
-	// stepOrderLife is the longest time to live of an execution step's sell or stop. If the response is
-	// lost, the next order waits that long, plus the lag of the venue's order lists.
+	// stepOrderLife is the longest time to live of an execution step's sell or stop at an exchange. If
+	// the response is lost, the next order waits that long, plus the lag of the venue's order lists.
 	stepOrderLife = 5 * time.Second
 	// maxOrderLife is the longest that an exchange accepts an order after it was sent.
 	maxOrderLife = time.Minute
 	// bidTimeout is how long an exit waits for the venue's bid, if its price reading has none. The sell
 	// can do without it.
 	bidTimeout = time.Second
+	// chainProbeTimeout bounds a probe of a chain's node. It may delay a stop check, but a node that is
+	// slower still would delay the sale more.
+	chainProbeTimeout = 10 * time.Second
 	// salesTimeout bounds the venue requests of BookSales, because they may delay an exit.
 	salesTimeout = 3 * time.Second
 	// listPatience is how long the list of an ordinary start may delay a sale. It is shorter than

@@ -117,10 +117,15 @@ func (m *market) burn(o *venue.Order, out *orderTx) (to common.Address, data []b
 	}
 	out.spends = m.quote
 	out.maxIn = amount
+	return m.quote, m.burnData(amount), nil
+}
+
+// burnData returns the call of the quote token that burns an amount of its smallest units.
+func (m *market) burnData(amount *big.Int) []byte {
 	if m.burnTo == nil {
-		return m.quote, burnMethod.Pack(amount), nil
+		return burnMethod.Pack(amount)
 	}
-	return m.quote, transferMethod.Pack(*m.burnTo, amount), nil
+	return transferMethod.Pack(*m.burnTo, amount)
 }
 
 const bpsScale = 10_000

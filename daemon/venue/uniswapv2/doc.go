@@ -3,7 +3,7 @@
 //
 // # Orders as transactions
 //
-// An order is one transaction, derived from the order alone. Its [core.Action] has the side, the
+// An order is a transaction, derived from the order alone. Its [core.Action] has the side, the
 // quantity, the limit and the deadline. Its ticket has the account's nonce, the fees, the gas limit,
 // the chain's lead over our clock, and a fingerprint of the settings. All of it is durable in the
 // ledger before the transaction is submitted.
@@ -24,32 +24,31 @@
 //
 // # Order status
 //
-// [Venue.Do] first simulates the transaction on the node and estimates its gas. A transaction that
-// would revert is Rejected and never submitted. So is a buy whose exit could not be paid or is not
-// approved, and anything that the key's owner does not allow (package credential).
+// [Venue.Do] first simulates the transaction on the node and estimates its gas. A swap that would miss
+// its limit is Cancelled, as an unfilled order at an exchange is, and is never submitted. Nor is a buy
+// whose gas could exceed [Config.MaxBuyGas], or whose exit could not be paid or is not approved.
+// Anything else that would revert is Rejected, and so is all that the key's owner does not allow
+// (package credential).
 //
-// A submitted order is Pending until its receipt has the configured number of confirmations,
-// counting its own block. Then its fills come from the receipt's Transfer logs, once, with the gas.
-// A transaction that reverted is Rejected, with its gas.
+// A submitted order is Pending until its receipt is final: see finality.go. Then its fills come from the
+// receipt's Transfer logs, once, with the gas. A swap that reverted is Cancelled, with its gas.
 //
-// An order is NotFound only if it can no longer be executed. That means that another transaction
-// used its nonce, or its deadline passed, in a block with enough confirmations. The node must also
-// have no receipt of the order and no log of its transfers.
+// A sale or a burn that misses a block is offered again with a higher tip: see rising_offers.go. A buy
+// is never submitted twice. A transaction cannot be withdrawn, so Cancel only returns its status. An
+// order whose reply was lost is Ambiguous until the next query.
 //
-// An order whose reply was lost is Ambiguous until the next query. If the node does not know a
-// sell, the same bytes are resubmitted until the deadline. A burn has no deadline, and is always
-// resubmitted. A buy never is. A transaction cannot be withdrawn, so Cancel only returns its
-// status.
+// An order ends without a receipt only if it can no longer be executed. That means that another
+// transaction used its nonce, or its deadline passed, in a final block. The node must also have no log
+// of its transfers. Such a transaction may still be mined later, and revert. The ledger keeps its hash,
+// and its gas is booked with the next transaction.
 //
 // # Limitations
 //
 // Approvals are not orders. The user grants them with a separate command, for stated amounts
-// ([Venue.Approve]). The node is trusted (package evm). A reorganisation deeper than the
-// confirmations is not detected. Fee-on-transfer and rebasing tokens are not supported.
-//
-// A transaction that was abandoned after its deadline may be mined later, and revert. Its gas is
-// booked when its nonce is seen to be used, if this process is still running.
+// ([Venue.Approve]). The node is trusted (package evm). A reorganisation that changes the last booked
+// transaction is detected, but the books are not corrected. Fee-on-transfer and rebasing tokens are not
+// supported.
 //
 // An attacker who sees a pending transaction can sandwich it, up to its limit price. Use a node
-// that keeps transactions private, and a tight slippage limit.
+// that keeps transactions private, and tight slippage limits.
 package uniswapv2

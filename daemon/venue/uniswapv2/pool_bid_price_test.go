@@ -18,11 +18,12 @@ func TestBidIsTheAveragePriceOfTheSwap(t *testing.T) {
 	second.base = common.Address{3}
 	for m, reserves := range map[*market][2]*big.Int{&first: {base, quote}, &second: {quote, base}} {
 		// 99 of the 100 coins remain after the fee, and bring the reserve to 1000.
-		if got, err := m.bid(reserves[0], reserves[1], 100*fixed.One, 100); err != nil || got != 2000*fixed.One {
+		base, quote, _ := m.sorted(reserves[0], reserves[1])
+		if got, err := m.bid(base, quote, 100*fixed.One, 100); err != nil || got != 2000*fixed.One {
 			t.Errorf("base %s: want 2000, got %s, %v", m.base, got, err)
 		}
 	}
-	if got, err := first.bid(new(big.Int), new(big.Int), 0, 30); err == nil {
-		t.Errorf("an empty pool: want an error, got %s", got)
+	if _, _, err := first.sorted(new(big.Int), new(big.Int)); err == nil {
+		t.Error("an empty pool: want an error, got none")
 	}
 }

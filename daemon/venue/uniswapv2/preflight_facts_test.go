@@ -128,8 +128,10 @@ func TestInspectReportsABuyThatTheKeysOwnerWouldDeny(t *testing.T) {
 		market: *m,
 		client: client,
 		pair:   &common.Address{5},
-		last:   &ticket{price: gwei},
+		booked: func() core.ChainState { return core.ChainState{} },
 	}
+	v.market.chainID = common.Big1
+	v.config.Now = func() time.Time { return time.Unix(0, 0) }
 	for qty, want := range map[string]string{
 		"1.49": "<nil>",
 		"1.5":  "in max-order", // only with the fee
@@ -138,5 +140,11 @@ func TestInspectReportsABuyThatTheKeysOwnerWouldDeny(t *testing.T) {
 		if !strings.Contains(fmt.Sprint(got), want) {
 			t.Errorf("%s at 2000: want the denial %q, got %v", qty, want, got)
 		}
+	}
+
+	// This node's token accepts any call, as Ethereum's WETH does.
+	v.market.burnTo = nil
+	if got := v.Inspect(t.Context(), *order(m, core.Buy, "1", "2000")).Chain.Burn.Value; got != "the token ignores it" {
+		t.Errorf("want a burn that has no effect to fail, got %q", got)
 	}
 }

@@ -163,7 +163,7 @@ func (r *receipt) cost() (*big.Int, error) {
 	if r.GasPrice == nil {
 		return nil, errors.New("expected a receipt with the price of its gas, found none")
 	}
-	cost := new(big.Int).Mul(new(big.Int).SetUint64(uint64(r.GasUsed)), r.GasPrice.ToInt())
+	cost := gasCost(uint64(r.GasUsed), r.GasPrice.ToInt())
 	if r.L1Fee != nil {
 		cost.Add(cost, r.L1Fee.ToInt())
 	}

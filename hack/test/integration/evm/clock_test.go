@@ -32,7 +32,7 @@ func TestDeadlineIsCountedOnTheChainsClock(t *testing.T) {
 	successor := c.trading(nil)
 	c.want(successor.v.Query(c.ctx, unsent), core.Pending, "")
 	c.expire()
-	c.want(successor.v.Query(c.ctx, unsent), core.NotFound, "its deadline")
+	c.want(successor.v.Query(c.ctx, unsent), core.Cancelled, "its deadline")
 
 	// Once the clock is set right, the correction would prolong an order.
 	stale := c.order(core.Sell, "2", "95")

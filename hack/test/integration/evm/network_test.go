@@ -143,11 +143,10 @@ func (tr *disruption) happen(t *testing.T, side core.Side) {
 	if tr.accepted != nil {
 		a.blocks(1)
 	}
-	a.ticks(1, 0) // a rejection causes an anomaly at the next tick
-	if tr.reason == core.OrderRejected {
-		a.CheckQuarantine(tr.reason)
-	} else if first.Result != core.Ambiguous || a.State().Quarantine.Active {
-		t.Fatalf("expected an ambiguous order and no quarantine before its expiry, found %+v and %+v",
+	a.ticks(1, 0)
+	unsent := tr.reason == core.OrderRejected
+	if unsent && !first.Transient || !unsent && (first.Result != core.Ambiguous || a.State().Quarantine.Active) {
+		t.Fatalf("expected an outage, or an ambiguous order and no quarantine before its expiry, found %+v and %+v",
 			first, a.State().Quarantine)
 	}
 	if tr.arrives {

@@ -1,0 +1,61 @@
+package venue
+
+import (
+	"context"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Chain is a venue whose orders are transactions in blocks.
+type Chain interface {
+	// Follow gives the venue a function that returns what the ledger has of its earlier transactions.
+	// The venue calls that function only within its own methods.
+	Follow(booked func() core.ChainState)
+	// Reorganized describes how the chain has undone or changed the last booked transaction. It returns
+	// "" if the transaction stands, or if the node can't tell.
+	Reorganized(ctx context.Context) string
+	// CheckWallet brings Obstacles up to date. held is the position in base units, or 0.
+	CheckWallet(ctx context.Context, held fixed.Value)
+	// Obstacles returns what would prevent the sale of held, or the next buy if held is 0, according
+	// to the latest responses. It makes no request.
+	Obstacles(held fixed.Value) Obstacles
+}
+
+// Obstacles describes each thing that would prevent a swap, or has "" for it. Amounts are in gwei and in
+// whole tokens, and no text quotes the node.
+type Obstacles struct {
+	// Node is why the node does not serve the agent. NodeFor is how long it has had no new block, if that is
+	// the reason.
+	Node    string
+	NodeFor time.Duration
+	// GasPrice is set while the base fee is above the configured maximum.
+	GasPrice string
+	// GasBalance is set if the wallet has too little of the native coin.
+	GasBalance string
+	// Allowance is set if the router may spend too little of a token.
+	Allowance string
+	// Coins is set if the wallet holds less than the position.
+	Coins string
+	// Revert is why a sale would fail at any price, if nothing above explains that.
+	Revert string
+}
+
+// ChainFacts is the part of Facts that only a chain has.
+type ChainFacts struct {
+	// BlockTime is the average time between the latest blocks.
+	BlockTime time.Duration
+	// GasPrice is as in Obstacles.
+	GasPrice string
+	// Spot is the pool's price, and Ask the average price of the whole probe. Both are without the
+	// pool's fee. Ask is 0 if the pool is too small for the probe, or if there is no probe.
+	Spot, Ask fixed.Value
+	// SwapCost is what the probe's gas costs now, and MaxSwapCost what it costs at its fee cap. Both are
+	// in quote units, and 0 if the node could not simulate the probe.
+	SwapCost, MaxSwapCost fixed.Value
+	// Burn is why a burn would fail, or "".
+	Burn Fact[string]
+	// BurnsItself is true if a burn calls the quote token's own function, for lack of a burn address.
+	BurnsItself bool
+}
