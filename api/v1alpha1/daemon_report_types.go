@@ -194,6 +194,35 @@ type UnresolvedOrder struct {
 	// lastError is the last error that the daemon got when it asked the venue about the order.
 	// +optional
 	LastError string `json:"lastError,omitempty"`
+	// transaction shows how far an order on a chain has come. Without a lastError, nothing is wrong.
+	// +optional
+	Transaction *TransactionReport `json:"transaction,omitempty"`
+}
+
+// TransactionReport describes the transaction of an order that is not final yet. It is empty until the
+// node has reported the transaction.
+type TransactionReport struct {
+	// hash identifies the transaction in a block explorer. It changes if the order is offered again with a
+	// higher tip.
+	// +optional
+	Hash string `json:"hash,omitempty"`
+	// state is Waiting for a block, Mined, Reverted, or Expired without being mined.
+	// +optional
+	State string `json:"state,omitempty"`
+	// block is the number of the block that has the transaction.
+	// +optional
+	Block int64 `json:"block,omitempty"`
+	// confirmations counts that block and the blocks after it.
+	// +optional
+	Confirmations int64 `json:"confirmations,omitempty"`
+	// required is the number of confirmations at which the order is booked.
+	// +optional
+	Required int64 `json:"required,omitempty"`
+}
+
+// Progresses reports whether the order only waits for the blocks of a chain. o may be nil.
+func (o *UnresolvedOrder) Progresses() bool {
+	return o != nil && o.Transaction != nil && o.LastError == ""
 }
 
 // Describe returns the order's side, quantity, ID, age and last error in one sentence.

@@ -30,6 +30,18 @@ const (
 	ReasonExitBelowFloor = "ExitBelowFloor"
 	// ReasonExitPending: an exit does not succeed, and no other problem explains that.
 	ReasonExitPending = "ExitPending"
+	// ReasonNodeUnavailable: a chain's node does not serve the agent.
+	ReasonNodeUnavailable = "NodeUnavailable"
+	// ReasonGasTooExpensive: the chain's base fee is above maxGasPriceGwei.
+	ReasonGasTooExpensive = "GasTooExpensive"
+	// ReasonGasBalanceLow: the wallet can't pay the gas of the next swap.
+	ReasonGasBalanceLow = "GasBalanceLow"
+	// ReasonAllowanceTooLow: the router may spend too little of a token for the next swap.
+	ReasonAllowanceTooLow = "AllowanceTooLow"
+	// ReasonSaleWouldRevert: a simulated sale of the position fails at any price.
+	ReasonSaleWouldRevert = "SaleWouldRevert"
+	// ReasonPoolBelowMarket: the pool pays less than any sale of the position accepts.
+	ReasonPoolBelowMarket = "PoolBelowMarket"
 	// ReasonEditHeld: a daemon on a host guards its position with an earlier manifest.
 	ReasonEditHeld = "EditHeld"
 	// ReasonSecretUnusable: a Secret of the venue, a price source or the inbox is missing or invalid.

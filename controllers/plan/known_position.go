@@ -35,6 +35,8 @@ func (o *Observed) MayHold() string {
 		return fmt.Sprintf("the position is unknown, because the daemon failed to start (%s)", r.Reason)
 	case r.Position.Quantity == "0" && r.ExchangeStop.Open():
 		return DescribeStop(o.TauDaemon, r.ExchangeStop)
+	case r.UnresolvedOrder.Progresses():
+		return "the transaction of a " + r.UnresolvedOrder.Side + " order is not final yet"
 	case r.UnresolvedOrder != nil:
 		u := r.UnresolvedOrder
 		text := fmt.Sprintf("the position is unknown, because the exchange has not reported the result of the %s "+

@@ -82,6 +82,9 @@ func withoutFigures(status *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaemonStatus 
 	}
 	if s.UnresolvedOrder != nil {
 		s.UnresolvedOrder.LastError = ""
+		if tx := s.UnresolvedOrder.Transaction; tx != nil {
+			tx.Confirmations = 0
+		}
 	}
 	if s.Policy != nil {
 		s.Policy.Message = withoutNumbers(s.Policy.Message)

@@ -37,13 +37,13 @@ func (u Units) Outcome(o *core.Outcome) string {
 	return u.describeOutcome("the "+string(o.Side), o)
 }
 
-// Unfilled explains the outcome of a buy that ended without a fill, and returns "" for any other.
-// The text says "the last buy", so it can be shown until the next one.
+// Unfilled explains the outcome of a buy that ended without a fill, or of a burn that failed, and returns
+// "" for any other. The text says "the last buy", so it can be shown until the next one.
 func Unfilled(o *core.Outcome) string {
-	if !unfilled(o) {
+	if !unfilled(o) && !o.BurnFailed() {
 		return ""
 	}
-	return Units{}.describeOutcome("the last buy", o)
+	return Units{}.describeOutcome("the last "+string(o.Side), o)
 }
 
 func unfilled(o *core.Outcome) bool { return o.Side == core.Buy && o.Result == core.Cancelled }

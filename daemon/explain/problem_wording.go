@@ -43,6 +43,34 @@ var problems = map[string]ProblemWording{
 		"the sale waits, because the exchange bids far less than the other sources",
 		"to accept that bid, sell manually at the exchange",
 	},
+	"NodeUnavailable": {
+		"the chain's node does not serve the agent, so the agent can neither buy nor sell",
+		"if this lasts, check your provider's status and your quota, or set another rpcURL",
+	},
+	"CoinsMissing": {
+		"coins of the position have left the wallet, so the agent can't sell them",
+		"return them, or end the trade with flatten --keep-coins; if you did not move them, the key is stolen",
+	},
+	"AllowanceTooLow": {
+		"the router's allowance is too low for the next swap",
+		"raise it with taud allowance",
+	},
+	"GasBalanceLow": {
+		"the wallet can't pay the gas of the next swap",
+		"send it more of the chain's own coin, such as ETH",
+	},
+	"GasTooExpensive": {
+		"gas costs more than the agent may pay, so it can neither buy nor sell",
+		"raise spec.venue.uniswapV2.maxGasPriceGwei, or wait for cheaper gas",
+	},
+	"SaleWouldRevert": {
+		"the token or the pool refuses a sale of the position",
+		"look both up in a block explorer: the token may be paused, or the wallet blocked",
+	},
+	"PoolBelowMarket": {
+		"the pool pays far less than the price sources show, so the agent can't sell",
+		"check the price sources; to accept the pool's price, swap the tokens with a wallet app",
+	},
 	"OrderUnresolved": {
 		"the exchange does not confirm an order",
 		"if this lasts, look the order up at the exchange",

@@ -283,6 +283,9 @@ func Lapse(t *core.Tick) string {
 // waitsFor describes a tick that waits for an order's status.
 func waitsFor(t *core.Tick) string {
 	o := t.Obs.Unresolved
+	if tx := o.Transaction; tx != nil && tx.Hash != "" {
+		return Sentences(WithDetail(Transaction(o.Side, *tx), o.Err))
+	}
 	unknown := WithDetail(fmt.Sprintf("the status of %s %s is unknown", o.Side, o.ID), o.Err)
 	if t.Exit != "" {
 		return Sentences(unknown, "that blocks the exit, which is due because "+pendingExit(t))

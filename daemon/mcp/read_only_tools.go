@@ -190,7 +190,9 @@ func (s *status) addProblems(r *v1alpha1.Report) {
 	if r.Anomaly != nil {
 		s.Warnings = append(s.Warnings, r.Anomaly.Code+": "+quote(r.Anomaly.Detail))
 	}
-	if o := r.UnresolvedOrder; o != nil {
+	if o := r.UnresolvedOrder; o.Progresses() {
+		s.Warnings = append(s.Warnings, wording.Transaction(o))
+	} else if o != nil {
 		o.LastError = quote(o.LastError)
 		s.Warnings = append(s.Warnings, "a "+o.Describe(time.Now()))
 	}

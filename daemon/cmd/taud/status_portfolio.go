@@ -163,6 +163,8 @@ func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked strin
 		all = append(all, "a remainder of "+explain.UnitsOf(s.Market).Quantity(left)+" is "+status.RemainderNote)
 	}
 	switch see := "; see taud status --agent " + of.Name; {
+	case s.Report.UnresolvedOrder.Progresses():
+		all = append(all, "a transaction is not final yet")
 	case s.Report.UnresolvedOrder != nil:
 		all = append(all, "an order has no final status yet"+see)
 	case s.Report.Position.Missing != "":

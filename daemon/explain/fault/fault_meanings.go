@@ -24,6 +24,7 @@ var meanings = map[string]string{
 	"PreTradeDenied":         "a buy failed the last safety check before its order",
 	"OrderRejected":          "the exchange did not accept an order",
 	"OrderAmbiguous":         "an order's status is unknown",
+	"ChainReorganized":       "the chain has changed a trade after it was booked, so the agent's books may be wrong",
 	"ResolutionContradicted": "the exchange contradicts an order result that was entered manually",
 	"SlippageExceeded":       "an order was filled beyond its limit",
 	"SettlementMismatch":     "the exchange's report of a trade does not match the order",

@@ -37,6 +37,7 @@ const (
 	TopicStarting
 	TopicOrderUnknown
 	TopicUnguarded
+	TopicTransaction
 	TopicSelling
 	TopicNotBuying
 	TopicBuyRequested
@@ -61,6 +62,8 @@ func TopicOf(r *v1alpha1.Report, n NotReady) Topic {
 		return TopicOrderUnknown
 	case r.Position.Missing != "":
 		return TopicUnguarded
+	case r.UnresolvedOrder.Progresses() && !r.Quarantine.Active:
+		return TopicTransaction
 	case r.Position.ExitPending: // before the block that may have caused it
 		return TopicSelling
 	case r.Blocked().Code != "":

@@ -202,7 +202,8 @@ func Request(u explain.Units, r *v1alpha1.BuyRequest) string {
 
 // Caveat returns the clause that the first line of a status needs if the position is unknown, or "".
 func (a *Agent) Caveat() string {
-	if a.Position.Quantity == "" || a.Position.Quantity == v1alpha1.QuantityUnknown {
+	unknown := a.Position.Quantity == "" || a.Position.Quantity == v1alpha1.QuantityUnknown
+	if unknown && !a.UnresolvedOrder.Progresses() {
 		return ", and its position is unknown"
 	}
 	return ""
@@ -218,7 +219,11 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	case "":
 		t.add("position", "unknown: no daemon has reported it yet")
 	case v1alpha1.QuantityUnknown:
-		t.add("position", "unknown: it was "+u.Quantity(p.LastKnownQuantity)+" when last confirmed")
+		text := "unknown: it was " + u.Quantity(p.LastKnownQuantity) + " when last confirmed"
+		if a.UnresolvedOrder.Progresses() {
+			text = u.Quantity(p.LastKnownQuantity) + ", until the transaction is final"
+		}
+		t.add("position", text)
 	case "0":
 		t.add("position", "none")
 	default:
@@ -250,7 +255,11 @@ func (a *Agent) addExit(t *table, now time.Time) {
 	p := &a.Position
 	u := explain.UnitsOf(a.Market)
 	isCause := !a.Details && a.Told.Has(reason.OrderUnresolved) && a.Verdict.Command != ""
-	if o := a.UnresolvedOrder; o != nil && !isCause {
+	if text := Transaction(a.UnresolvedOrder); text != "" {
+		if text != a.Verdict.Text || a.Verdict.Cause() == "" {
+			t.add("transaction", text)
+		}
+	} else if o := a.UnresolvedOrder; o != nil && !isCause {
 		rounded := *o
 		rounded.Quantity = u.Quantity(o.Quantity)
 		if isStop(o, a.ExchangeStop) {
@@ -268,7 +277,7 @@ func (a *Agent) addExit(t *table, now time.Time) {
 	if !a.omits(reason.CoinsMissing) {
 		t.add("unguarded", Unguarded(u, p))
 	}
-	if p.ExitPending && !a.omits(v1alpha1.ReasonExitPending) {
+	if p.ExitPending && !a.UnresolvedOrder.Progresses() && !a.omits(v1alpha1.ReasonExitPending) {
 		t.add("exit pending", "the agent keeps trying until the position is sold")
 	}
 }

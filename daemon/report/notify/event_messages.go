@@ -35,6 +35,7 @@ const (
 	Lapsed       Event = "lapsed"
 	WaitEnded    Event = "wait-ended"
 	BuyMissed    Event = "buy-missed"
+	BurnFailed   Event = "burn-failed"
 	PartDenied   Event = "part-denied"
 	Rule         Event = "rule"
 	Problem      Event = "problem"
@@ -127,6 +128,14 @@ func (n *Notifier) noteOutcome(order venue.Order, out *core.Outcome) {
 	}
 	if t.quantity > 0 {
 		n.trades = append(n.trades, t)
+	}
+	if out.Side == core.Buy && out.Result.Final() {
+		n.lastBuyEnd = out.Reason
+	}
+	if out.BurnFailed() { // Only a chain and the paper venue burn, and their reasons quote nobody.
+		failed := explain.WithDetail("the burn of "+n.units.Money(order.Qty.String())+" has failed", out.Reason)
+		text := explain.Sentences(failed, "the money stays in the wallet, and this burn is not tried again")
+		n.post(Notification{Event: BurnFailed, Value: order.Qty.String(), Text: text})
 	}
 	if isBurn(out) {
 		n.burned += order.Qty

@@ -1,0 +1,56 @@
+package report
+
+import (
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// chainChecks returns the checks of all that a swap depends on, the worst first. Each waits for a second
+// probe, because a node's single wrong response is no problem.
+func chainChecks(status loop.Status, found venue.Obstacles) []check {
+	checks := []check{
+		{code: v1alpha1.ReasonNodeUnavailable, detail: found.Node, age: found.NodeFor},
+		{code: string(reason.CoinsMissing), detail: found.Coins, needsFix: true},
+		{code: v1alpha1.ReasonAllowanceTooLow, detail: found.Allowance, needsFix: true},
+		{code: v1alpha1.ReasonGasBalanceLow, detail: found.GasBalance, needsFix: true},
+		{code: v1alpha1.ReasonGasTooExpensive, detail: found.GasPrice},
+		{code: v1alpha1.ReasonSaleWouldRevert, detail: found.Revert},
+		{code: v1alpha1.ReasonPoolBelowMarket, detail: poolBelowMarket(status)},
+	}
+	for i := range checks {
+		checks[i].delay = outageDelay
+	}
+	return checks
+}
+
+// poolBelowMarket describes a pool that pays less than any sale of the position accepts, or returns "".
+func poolBelowMarket(status loop.Status) string {
+	p := &status.Boot.Params
+	mark := status.Mark
+	limit, err := guard.LimitBelow(mark.Price, status.State.ForcedSlippageBps(p))
+	if !p.Pool || err != nil || mark.Bid == 0 || mark.Bid >= limit || status.State.Open != nil {
+		return ""
+	}
+	units := explain.UnitsAt(status.Boot)
+	return "the pool pays " + units.Price(mark.Bid.String()) + ", the market is at " + units.Price(mark.Price.String()) +
+		", and a sale accepts no less than " + units.Price(limit.String())
+}
+
+// transactionReport returns the report of an open order's transaction, or nil if it has none.
+func transactionReport(t *core.Transaction) *v1alpha1.TransactionReport {
+	if t == nil {
+		return nil
+	}
+	return &v1alpha1.TransactionReport{
+		Hash:          t.Hash,
+		State:         string(t.State),
+		Block:         int64(t.Block),
+		Confirmations: int64(t.Confirmations),
+		Required:      int64(t.Required),
+	}
+}
