@@ -136,6 +136,7 @@ func (p *Preflight) Retry(ctx context.Context, s loop.Status) {
 	}
 	agent := preflight.Agent{Params: &s.Boot.Params, State: s.State, MS: deps.Clock.Wall().UnixMilli()}
 	agent.Market = deps.Config.Venue.Symbol()
+	agent.Timing = TimingOf(&deps.Config.Tick, deps.Specs.LongHold())
 	agent.Ended = s.OrderEnded
 	agent.Siblings = p.siblings
 	agent.RequireExchangeStop = deps.Policy != nil && deps.Policy.Latest().Policy.RequiresExchangeStop()
@@ -216,4 +217,9 @@ func (p *Preflight) checkFees(_ venue.Order, out *core.Outcome) {
 			p.progress = progress{result: preflight.Result{warning}, feePaid: preflight.Result{warning}}
 		}
 	}
+}
+
+// TimingOf returns the times of an agent for its preflight. longHold is true if its kernel has no timer.
+func TimingOf(t *config.Tick, longHold bool) preflight.Timing {
+	return preflight.Timing{Interval: t.Interval, Deadline: t.Deadline, OrderLife: t.OrderLife(), ShortHold: !longHold}
 }

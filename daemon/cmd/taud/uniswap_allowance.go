@@ -21,7 +21,7 @@ func allowanceCommand() *cobra.Command {
 		Use: "allowance", Short: "Allow the Uniswap V2 router to spend the account's tokens",
 		Long: "Set how many of your wallet's tokens the Uniswap router in spec.venue.uniswapV2 may spend.\n" +
 			"Each trade uses up some of that allowance, and 0 revokes it. The command waits until its\n" +
-			"transactions are final. Stop any daemon that uses the wallet first, or their transactions can collide.",
+			"transactions are final. If a daemon uses the wallet, run it while its status shows no transaction.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			cfg, err := a.Load()

@@ -117,6 +117,9 @@ func venueChecks(
 
 func printPassed(p *terminal.Printer, c *config.Config, checks preflight.Result) error {
 	verdict := "the checks passed, so the exchange account is ready for this agent; nothing was traded"
+	if c.Params.Pool {
+		verdict = "the checks passed, so the wallet is ready for this agent; nothing was traded"
+	}
 	if c.Mode == config.ModePaper {
 		verdict = "the checks passed for paper trading; your API key, fees and balance are checked only with mode: Live"
 	}
