@@ -34,6 +34,8 @@ import (
 var notRun = map[string]string{
 	"make test":         "this test is part of a tier itself",
 	"make demo":         ".ci/run runs it as a tier of its own",
+	"make chain":        "it runs until Ctrl-C; TestRehearsalOfTheGuide runs it from the page",
+	"bin/chain/":        "it needs that chain",
 	"make deploy":       "it needs a registry; hack/test/e2e/deploy runs it",
 	"make undeploy":     "the tests share one operator; hack/test/e2e/deploy runs it",
 	"make chaos":        "it takes a quarter of an hour, and make e2e runs sixteen of its rounds",
