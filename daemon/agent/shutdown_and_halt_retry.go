@@ -130,7 +130,9 @@ func (d *daemon) logUnfinished(l *loop.Loop) {
 		logging.Warn(d.log, "the sale of the position is not complete, and continues when the agent runs again",
 			"position", s.Position.Qty.String())
 	}
-	if s.Open != nil {
+	if s.Open != nil && l.Executor.OnChain() {
+		d.log.Info("a transaction is not final yet, and is booked when the agent runs again", "id", s.Open.ID)
+	} else if s.Open != nil {
 		d.log.Info("an order stays open at the exchange. If this agent will not run again, cancel the order there",
 			"id", s.Open.ID)
 	}

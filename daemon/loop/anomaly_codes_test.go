@@ -316,6 +316,7 @@ func TestEveryCodeHasItsFault(t *testing.T) {
 	// In tests of their own.
 	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true, core.StopRejected: true}
 	known[core.ResolutionContradicted] = true
+	known[core.ChainReorganized] = true // TestReorganisationOfABookedOrderNeedsTheUser, in the simulation
 	known[core.BidBelowFloor] = true    // TestWickOnTheVenueIsReportedAndNotSold
 	known[core.PositionMismatch] = true // TestMissedSellIsAnAnomaly
 	for _, f := range slices.Concat(faults, warnings, orderFaults) {

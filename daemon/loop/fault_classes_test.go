@@ -210,7 +210,7 @@ func TestFiveFaultClasses(t *testing.T) {
 					l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "no"})
 				}
 			},
-			story:  "03 buy Kernel; outcome buy rejected; 04 OrderRejected; 04 PositionMismatch",
+			story:  "03 buy Kernel; outcome buy rejected; 04 OrderRejected",
 			reason: core.OrderRejected,
 		},
 		{
@@ -246,7 +246,7 @@ func TestFiveFaultClasses(t *testing.T) {
 					l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "duplicate", Replay: true})
 				}
 			},
-			story:  "03 buy Kernel; outcome buy rejected; 04 ReplayAlert; 04 OrderRejected; 04 PositionMismatch",
+			story:  "03 buy Kernel; outcome buy rejected; 04 ReplayAlert; 04 OrderRejected",
 			reason: core.ReplayAlert,
 		},
 		{

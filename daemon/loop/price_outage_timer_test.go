@@ -134,14 +134,17 @@ func TestBadMinuteKeepsTheCandleForTheEntry(t *testing.T) {
 
 func TestAutoQuarantineEndsWithinAMinuteAndShortensNoCooldown(t *testing.T) {
 	g := newGuarded(t, hourlyWithGrace, "quarantine: {clearTicks: 10}", "risk: {cooldownTicks: 3}")
-	g.fault = func(string, venue.Order, func() venue.OrderStatus) venue.OrderStatus {
-		return venue.OrderStatus{Result: core.Rejected}
+	g.fault = func(_ string, _ venue.Order, market func() venue.OrderStatus) venue.OrderStatus {
+		status := market()
+		status.Replay = true
+		return status
 	}
 	g.Start()
 	g.Tick(1)
 	g.fault = nil
+	g.Tick(1)
 	g.Idle(10 * time.Second)
-	g.expect(g.State().Quarantine.Active, "a quarantine")
+	g.expect(g.State().Quarantine.Active && !g.Holding(), "a quarantine and its sale")
 	g.Idle(50 * time.Second)
 	g.expect(!g.State().Quarantine.Active, "its end")
 	ticks := g.State().Tick

@@ -405,6 +405,8 @@ func (n *Notifier) leaves(s *core.State) string {
 	case s.Protected():
 		return n.holding(s) + " Only the stop order at " + n.price(s.Stop().Trigger) + " protects it now." +
 			n.cancelAdvice(s.Open)
+	case s.Open != nil && s.Open.ResendToken != "": // A transaction can't be cancelled.
+		return n.holding(s) + " A transaction is not final yet, and nothing watches it now."
 	case s.Open != nil:
 		return n.holding(s) + " An order is still open, and nothing watches it now." + n.cancelAdvice(s.Open)
 	case s.Position.Qty > 0:

@@ -1,10 +1,13 @@
 package uniswapv2
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math/big"
+
+	"github.com/ethereum/go-ethereum/common/hexutil"
 
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -91,9 +94,45 @@ func (v *Venue) Obstacles(held fixed.Value) venue.Obstacles {
 
 // CheckWallet implements venue.Chain.
 func (v *Venue) CheckWallet(ctx context.Context, held fixed.Value) {
+	known := v.wallet != nil && (held == 0 || v.saleGas > 0)
+	if known && v.Obstacles(held) == (venue.Obstacles{}) && v.stillWell(ctx, held) {
+		return
+	}
 	if _, err := v.readWallet(ctx); err == nil && held > 0 {
 		v.noteSale(v.estimateSale(ctx, v.market.baseUnits(held)))
 	}
+}
+
+// stillWell reads only what can prevent the next swap, and reports whether all of those calls have
+// succeeded. Providers count each call towards a quota, and a quota that is used up prevents the sale. A
+// simulated sale covers both the coins and their allowance.
+func (v *Venue) stillWell(ctx context.Context, held fixed.Value) bool {
+	var (
+		w      = *v.wallet
+		native hexutil.Big
+		gas    hexutil.Uint64
+		err    error
+	)
+	w.head = nil
+	w.native = native.ToInt()
+	calls := []*evm.Call{evm.HeadCall(evm.Latest, &w.head), v.nativeCall(&native)}
+	if held > 0 {
+		sale := v.estimateCall(v.market.router, v.market.testSale(v.market.baseUnits(held)), &gas)
+		err = v.client.Do(ctx, append(calls, sale)...)
+	} else {
+		base := v.allowanceCall(v.market.base)
+		quote := v.allowanceCall(v.market.quote)
+		var errBase, errQuote error
+		err = v.client.Do(ctx, append(calls, &base.Call, &quote.Call)...)
+		w.baseAllowed, errBase = base.Uint()
+		w.quoteAllowed, errQuote = quote.Uint()
+		err = cmp.Or(err, errBase, errQuote)
+	}
+	if err != nil || v.current(w.head) != nil {
+		return false
+	}
+	v.wallet = &w
+	return true
 }
 
 // noteSale keeps the result of a simulated sale for Obstacles.

@@ -57,8 +57,7 @@ func (v *Venue) readWallet(ctx context.Context, extra ...*evm.Call) (w *wallet, 
 	}
 	calls := []*evm.Call{
 		evm.ChainIDCall(&chain), evm.HeadCall(evm.Latest, &head), v.nonceCall(evm.Latest, &nonce),
-		{Method: "eth_maxPriorityFeePerGas", Result: &tip},
-		{Method: "eth_getBalance", Args: []any{m.account, evm.Latest}, Result: &native},
+		{Method: "eth_maxPriorityFeePerGas", Result: &tip}, v.nativeCall(&native),
 	}
 	for _, a := range amounts {
 		calls = append(calls, &a.read.Call)
@@ -91,6 +90,10 @@ func (v *Venue) nonceCall(tag string, into *hexutil.Uint64) *evm.Call {
 	return &evm.Call{Method: "eth_getTransactionCount", Args: []any{v.market.account, tag}, Result: into}
 }
 
+func (v *Venue) nativeCall(into *hexutil.Big) *evm.Call {
+	return &evm.Call{Method: "eth_getBalance", Args: []any{v.market.account, evm.Latest}, Result: into}
+}
+
 func (v *Venue) allowanceCall(token common.Address) *evm.Read {
 	return evm.ContractCall(token, evm.Allowance, v.market.account, v.market.router)
 }
@@ -110,11 +113,14 @@ func (v *Venue) estimate(ctx context.Context, to common.Address, data []byte) (u
 // noDeadline is the deadline of a simulated swap, in Unix seconds.
 var noDeadline = big.NewInt(1 << 40)
 
-// estimateSale is estimate for a sale of qty, in the base token's smallest units, at any price.
+// testSale returns the call of the router that sells qty, in the base token's smallest units, at any price.
+func (m *market) testSale(qty *big.Int) []byte {
+	return sellMethod.Pack(qty, common.Big1, []common.Address{m.base, m.quote}, m.account, noDeadline)
+}
+
+// estimateSale is estimate for such a sale.
 func (v *Venue) estimateSale(ctx context.Context, qty *big.Int) (uint64, error) {
-	m := &v.market
-	path := []common.Address{m.base, m.quote}
-	return v.estimate(ctx, m.router, sellMethod.Pack(qty, common.Big1, path, m.account, noDeadline))
+	return v.estimate(ctx, v.market.router, v.market.testSale(qty))
 }
 
 // revertOf describes how a contract has failed a simulated call. It returns "" for nil, and for a

@@ -139,7 +139,11 @@ func TestNoRestartRestoreOrEditLooksLikeALateFill(t *testing.T) {
 				continue
 			}
 			s := dailyScript(venue, "cluster archive rules", "hold booked wait=20s "+events+" wait=2m")
-			r := runPrepared(t, s, s.command(), traceOutput(), shortenHold, func(w *world) {
+			prepare := func(w *world) {
+				shortenHold(w)
+				w.dropInvariant("buys only what is archived") // It looks for a client order ID, which a swap lacks.
+			}
+			r := runPrepared(t, s, s.command(), traceOutput(), prepare, func(w *world) {
 				w.fail("keeps the position", expect(w.fills() == "buy" && w.starts > 1,
 					"expected a second start and no sale, found %d starts and the fills %q", w.starts, w.fills()))
 			})
