@@ -60,7 +60,8 @@ type EconomicsSpec struct {
 
 	// gasUnitCost is the blockchain fee (gas) that you expect for one order, in the quote currency
 	// (USD for ETH/USD). A Live agent on Uniswap needs a value above 0, because each buy sets money
-	// aside for gas. It sends no buy whose gas could cost more. A whole number, or a decimal in quotes: "0.5". Default: 0.
+	// aside for gas. It sends no buy whose gas could cost more. A whole number, or a decimal in
+	// quotes: "0.5". Default: 0.
 	// +kubebuilder:default="0"
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 : !self.startsWith('-')",message="must not be negative"
 	// +optional

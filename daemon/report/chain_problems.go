@@ -1,6 +1,8 @@
 package report
 
 import (
+	"fmt"
+
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
@@ -37,8 +39,8 @@ func poolBelowMarket(status loop.Status) string {
 		return ""
 	}
 	units := explain.UnitsAt(status.Boot)
-	return "the pool pays " + units.Price(mark.Bid.String()) + ", the market is at " + units.Price(mark.Price.String()) +
-		", and a sale accepts no less than " + units.Price(limit.String())
+	return fmt.Sprintf("the pool pays %s, the market is at %s, and a sale accepts no less than %s",
+		units.Price(mark.Bid.String()), units.Price(mark.Price.String()), units.Price(limit.String()))
 }
 
 // transactionReport returns the report of an open order's transaction, or nil if it has none.

@@ -95,7 +95,9 @@ func startNode(ctx context.Context, modules string, port int, blockTime time.Dur
 		return nil, fmt.Errorf("starting anvil: %w", err)
 	}
 	var accounts []common.Address
-	err = await(ctx, replyTime, func() bool { return n.call(ctx, &accounts, "eth_accounts") == nil && len(accounts) > 0 })
+	err = await(ctx, replyTime, func() bool {
+		return n.call(ctx, &accounts, "eth_accounts") == nil && len(accounts) > 0
+	})
 	if err != nil {
 		n.stop()
 		return nil, fmt.Errorf("waiting for anvil: %w", err)

@@ -26,7 +26,8 @@ func (r *run) fee(f venue.Fact[venue.Fee]) {
 	sell := bpsUp(f.Value.Sell)
 	if buy > c.FeeBpsBuy || sell > c.FeeBpsSell {
 		r.add("fee", Fail, "%s charges more than the configured %d and %d bps; "+
-			"set spec.economics.feeBpsBuy: %d and feeBpsSell: %d", r.counterpart(), c.FeeBpsBuy, c.FeeBpsSell, buy, sell)
+			"set spec.economics.feeBpsBuy: %d and feeBpsSell: %d",
+			r.counterpart(), c.FeeBpsBuy, c.FeeBpsSell, buy, sell)
 		return
 	}
 	r.add("fee", Pass, "you pay %d bps to buy and %d bps to sell, within the configured %d and %d bps",

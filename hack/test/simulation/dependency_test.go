@@ -91,7 +91,8 @@ func dependencyCases() (all []dependencyCase) {
 		for _, venue := range f.venues() {
 			for _, interval := range []time.Duration{15 * time.Second, 24 * time.Hour} {
 				for _, moment := range []faultMoment{whileFlat, whileHolding, flatRestarts, holderRestarts, stopIsHit} {
-					c := dependencyCase{fault: f, venue: venue, interval: interval, moment: moment, length: 5 * time.Minute}
+					c := dependencyCase{fault: f, venue: venue, interval: interval, moment: moment}
+					c.length = 5 * time.Minute
 					if f.onChain {
 						c.blockTime = blockTimes[len(all)%len(blockTimes)]
 					}

@@ -157,7 +157,8 @@ func drawablePaths() map[string]bool {
 		trials = append(trials, trial{venue: "kraken", sources: string(letter)})
 	}
 	for field, values := range chainValues {
-		trials = append(trials, trial{venue: poolVenue, sources: "C", settings: []setting{{field, jsonItems(values.usual)[0]}}})
+		first := setting{field, jsonItems(values.usual)[0]}
+		trials = append(trials, trial{venue: poolVenue, sources: "C", settings: []setting{first}})
 	}
 	for field, values := range swarmValues {
 		for _, value := range append(jsonItems(values.usual), jsonItems(values.extreme)...) {

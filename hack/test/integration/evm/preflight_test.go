@@ -19,7 +19,8 @@ func TestInspectReportsThePoolGasAndAllowances(t *testing.T) {
 	v.sends(v.trader, v.base, approve.Pack(v.router, big.NewInt(5)))
 	nonce := v.nonce(v.trader)
 	facts := v.v.Inspect(v.ctx, v.order(core.Buy, "1", "101"))
-	if !facts.Market.Value.Open || facts.Fee.Value.Buy != val("0.003") || len(facts.Reserves) != 3 || v.nonce(v.trader) != nonce {
+	if !facts.Market.Value.Open || facts.Fee.Value.Buy != val("0.003") || len(facts.Reserves) != 3 ||
+		v.nonce(v.trader) != nonce {
 		t.Fatalf("expected an open market, a fee of 0.3 %%, three reserves and no transaction, found %+v", facts)
 	}
 	for _, r := range facts.Reserves {
@@ -42,7 +43,8 @@ func TestInspectSimulatesABuyAndABurn(t *testing.T) {
 	facts := c.trading(nil).inspect()
 	if f := facts.Chain; facts.Rejection != venue.Known("") || f.SwapCost <= 0 || f.MaxSwapCost <= f.SwapCost ||
 		f.Spot != val("100") || f.Ask != val("100.100100101") || f.Burn != venue.Known("") {
-		t.Errorf("expected a buy and a burn that work, with their costs and prices, found %+v and %+v", facts.Rejection, f)
+		t.Errorf("expected a buy and a burn that work, with their costs and prices, found %+v and %+v",
+			facts.Rejection, f)
 	}
 
 	for quote, want := range map[common.Address]string{
