@@ -77,7 +77,7 @@ var problems = map[string]ProblemWording{
 	},
 	"ExitPending": {
 		"the agent is trying to sell, and has not succeeded yet",
-		"check the position at the exchange",
+		"check the position at the exchange, or in the wallet",
 	},
 	"StalePrices": {
 		"too few price sources have a fresh price",

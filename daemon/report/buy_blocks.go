@@ -51,6 +51,9 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 		case reason.MaxDailyLoss, reason.MaxTotalLoss:
 			b.Message = cmp.Or(losses.Block(b.Code), b.Message)
 		case reason.Cooldown:
+			if status.State.ResetsAfterUnfilledBuy() { // Nothing was sold, and extra ticks end this within seconds.
+				continue
+			}
 			if units.SlowTicks() {
 				end := regularTick(status, status.State.CooldownLeft()).Add(time.Minute - time.Millisecond)
 				b.Message = "the cooldown after the last sale ends at " + wording.Clock(end, report.Time().UTC())

@@ -106,5 +106,5 @@ func TestRehearsalOfTheGuideLong(t *testing.T) {
 	}
 	const config = " --config bin/chain/agent.yaml"
 	r.run("bin/taud replay"+config, ".")
-	r.run("bin/taud ledger audit"+config, ".")
+	r.run("bin/taud ledger verify"+config, ".")
 }

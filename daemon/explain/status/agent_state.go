@@ -56,7 +56,7 @@ func TopicOf(r *v1alpha1.Report, n NotReady) Topic {
 		return TopicStarting
 	case state == v1alpha1.StateUnknown, n.Code != "":
 		return TopicNotReady
-	case r.Blocked().Code == v1alpha1.ReasonAnotherAccount: // before its symptoms
+	case r.Blocked().Code == v1alpha1.ReasonAnotherAccount, Reorganized(r): // before their symptoms
 		return TopicNotBuying
 	case r.UnresolvedOrder != nil && r.UnresolvedOrder.LastError != "":
 		return TopicOrderUnknown

@@ -39,3 +39,8 @@ func (s *Situation) transaction() Verdict {
 	headlines := map[core.Side]string{core.Buy: "Buying", core.Sell: "Selling", core.Burn: "Burning"}
 	return Verdict{LevelOK, NothingToDo, headlines[core.Side(order.Side)], Transaction(order), ""}
 }
+
+// Reorganized reports whether the agent is quarantined because the chain has changed a booked transaction.
+func Reorganized(r *v1alpha1.Report) bool {
+	return r.Quarantine.Active && r.Quarantine.Reason == string(core.ChainReorganized)
+}

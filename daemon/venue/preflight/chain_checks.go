@@ -103,8 +103,8 @@ func (r *run) poolPrice(f *venue.ChainFacts) {
 	switch {
 	case f.Ask == 0 || err != nil || errOwn != nil: // The market or the order size has a row that says why.
 	case f.Ask > ownLimit:
-		r.add(name, Fail, "the pool is so small that the buy itself moves its price from %s to %s on average; "+
-			"lower %s, or raise spec.economics.slippageBpsLimit", r.quoted(f.Spot), r.quoted(f.Ask), r.sizeField)
+		r.add(name, Fail, "the buy itself moves its price in this pool by more than the %d bps that are allowed; "+
+			"lower %s, or raise spec.economics.slippageBpsLimit", slippage, r.sizeField)
 	case f.Ask > limit:
 		r.add(name, Warn, "a buy could not fill now, because the pool asks %s and the agent would pay at most %s; "+
 			"if that lasts, raise spec.economics.slippageBpsLimit", r.quoted(f.Ask), r.quoted(limit))

@@ -142,6 +142,10 @@ func TestInspectReportsABuyThatTheKeysOwnerWouldDeny(t *testing.T) {
 		}
 	}
 
+	if got := v.Inspect(t.Context(), *order(m, core.Buy, "1", "2000")).OpenOrders; !got.Known {
+		t.Errorf("want no open order in a wallet without a waiting transaction, got %+v", got)
+	}
+
 	// This node's token accepts any call, as Ethereum's WETH does.
 	v.market.burnTo = nil
 	if got := v.Inspect(t.Context(), *order(m, core.Buy, "1", "2000")).Chain.Burn.Value; got != "the token ignores it" {

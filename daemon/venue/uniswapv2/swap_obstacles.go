@@ -82,6 +82,10 @@ func (v *Venue) Obstacles(held fixed.Value) venue.Obstacles {
 	qty := v.market.baseUnits(held)
 	gas := gasCost(v.saleGas+calldataGas, smaller(w.gasPrice(), v.maxGasPrice()))
 	found := v.shortfalls(w, needs{gas: gas, purpose: "a sale", baseAllowed: qty})
+	if t := v.last; t != nil && found.GasBalance == "" && v.limitedByBalance(t) && v.waiting(t) != nil {
+		found.GasBalance = fmt.Sprintf("no block has taken a sale at %s gwei, which is all that the wallet can pay",
+			inGwei(t.most))
+	}
 	if lacks(w.base, qty) {
 		found.Coins = fmt.Sprintf("the wallet holds %s, and the position is %s",
 			inTokens(w.base, v.market.baseDecimals), inTokens(qty, v.market.baseDecimals))
