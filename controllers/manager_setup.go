@@ -202,6 +202,9 @@ func (r *TauDaemonReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	if err := mgr.AddHealthzCheck("passes", r.hung); err != nil {
 		return err
 	}
+	if err := mgr.Add(r.trackStart(mgr.GetCache())); err != nil {
+		return err
+	}
 	// An index starts its informer. As a source it does so only in the leader, and before the first reconcile.
 	indexes := source.Func(func(ctx context.Context, _ requestQueue) error {
 		return addIndexes(ctx, mgr.GetFieldIndexer())

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -8,7 +9,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
@@ -46,6 +49,9 @@ taudaemon_exchange_stop_missing{name="eth",namespace="b"} 1
 # TYPE taudaemon_ledger_rejected gauge
 taudaemon_ledger_rejected{name="eth",namespace="a"} 1
 taudaemon_ledger_rejected{name="eth",namespace="b"} 0
+# HELP taudaemon_operator_working 1 while this pod is the leader, has synced its whole cache and can read the agents from it. A standby has 0.
+# TYPE taudaemon_operator_working gauge
+taudaemon_operator_working 1
 # HELP taudaemon_other_operator 1 for an agent that this operator leaves alone, because the operator in the label manages it.
 # TYPE taudaemon_other_operator gauge
 taudaemon_other_operator{name="eth",namespace="d",operator="theirs"} 1
@@ -61,11 +67,23 @@ taudaemon_report_timestamp_seconds{name="eth",namespace="a"} 1.7e+09
 taudaemon_state{name="eth",namespace="a",state="Halted"} 1
 taudaemon_state{name="eth",namespace="b",state="Running"} 1
 `
-	if err := testutil.CollectAndCompare(statuses{cache, "ours"}, strings.NewReader(expected)); err != nil {
+	collector := statuses{cache, "ours", func() bool { return true }}
+	if err := testutil.CollectAndCompare(collector, strings.NewReader(expected)); err != nil {
 		t.Error(err)
 	}
-	if problems, err := testutil.CollectAndLint(statuses{cache, "ours"}); err != nil || len(problems) > 0 {
+	if problems, err := testutil.CollectAndLint(collector); err != nil || len(problems) > 0 {
 		t.Errorf("expected metrics as Prometheus' guide wants them, found %v, %v", problems, err)
+	}
+}
+
+func TestLeaderThatCannotReadItsCacheIsNotWorking(t *testing.T) {
+	stuck := fake.NewClientBuilder().WithInterceptorFuncs(interceptor.Funcs{
+		List: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) error {
+			return context.DeadlineExceeded
+		},
+	}).Build()
+	if found := testutil.ToFloat64(statuses{stuck, "ours", func() bool { return true }}); found != 0 {
+		t.Errorf("taudaemon_operator_working: expected 0, found %v", found)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -65,6 +66,8 @@ type TauDaemonReconciler struct {
 	standbys  standbyLimiter
 	// inFlight holds the start time of each running reconcile, by resource name.
 	inFlight sync.Map
+	// started is the result of Started.
+	started atomic.Bool
 }
 
 // reconcileTimeout bounds one reconcile. After it, requests are cancelled and the reconcile is

@@ -28,7 +28,8 @@ A value that the daemon does not know is left out, because a zero would look lik
 const operatorIntro = `
 ## The operator
 
-The operator serves these for every agent, with the usual metrics of controller-runtime.
+The operator serves these, with the usual metrics of controller-runtime. Those with the label ` + "`name`" + ` describe
+one agent.
 `
 
 func metricsPage() (string, error) {
@@ -36,7 +37,7 @@ func metricsPage() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if err := controllers.ServeStatuses(fake.NewFakeClient(), ""); err != nil {
+	if err := controllers.ServeStatuses(fake.NewFakeClient(), "", func() bool { return false }); err != nil {
 		return "", err
 	}
 	operator, err := metricsTable(metrics.Registry.(*prometheus.Registry), "taudaemon_")

@@ -244,10 +244,14 @@ spec:
         description: 'The resource needs manual intervention. See its Stalled condition, or its Event OtherOperator.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonstalled
     - alert: TauDaemonOperatorDown
-      expr: 'absent(leader_election_master_status{name="taudaemon-operator", namespace="taudaemon-system"} == 1)'
+      # Holding the Lease is not enough, because a leader whose cache can't sync serves no agent. The
+      # offset keeps a moment of work between two crashes from resetting the timer.
+      expr: >-
+        absent(taudaemon_operator_working{namespace="taudaemon-system"} == 1
+        and taudaemon_operator_working offset 1m == 1)
       for: 5m
       labels: {severity: critical, namespace: "taudaemon-system"}
       annotations:
-        summary: 'The TauDaemon operator is down'
+        summary: 'The TauDaemon operator is down, or cannot do its work'
         description: 'Agents keep trading, but are not updated, and receive no commands or configuration changes.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonoperatordown

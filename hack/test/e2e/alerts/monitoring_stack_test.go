@@ -159,8 +159,8 @@ func flat(all []scrape) (lines []string) {
 	return lines
 }
 
-// duration matches the durations in the rules: how long an alert must last, and ranges.
-var duration = regexp.MustCompile(`(for: |\[)(\d+)([mh])`)
+// duration matches the durations in the rules: how long an alert must last, ranges and offsets.
+var duration = regexp.MustCompile(`(for: |\[|offset )(\d+)([mh])`)
 
 // faster makes every duration of the rules 60 times shorter: an hour becomes a minute, and a minute
 // a second. Nothing else in the rules changes.

@@ -309,7 +309,7 @@ func TestEveryObjectAndPodHasTheLabels(t *testing.T) {
 func TestEachOperatorHasAnAlertOfItsOwn(t *testing.T) {
 	text := template(t, "team-a", `monitoring.enabled=true`)
 	for _, expected := range []string{
-		`{name=\"taudaemon-operator\", namespace=\"team-a\"}`,
+		`taudaemon_operator_working{namespace=\"team-a\"}`,
 		`{"namespace":"team-a","severity"`,
 	} {
 		if !strings.Contains(text, expected) {

@@ -51,7 +51,8 @@ const (
 	agent    = `namespace="default",pod="eth-taud-0"`
 	deadPod  = `namespace="default",pod="eth-taud-1-0"`
 	operator = `name="eth",namespace="default",pod="taudaemon-manager"`
-	leader   = `name="taudaemon-operator",namespace="taudaemon-system",pod="taudaemon-manager"`
+	leader   = `namespace="taudaemon-system",pod="taudaemon-manager"`
+	standby  = `namespace="taudaemon-system",pod="taudaemon-manager-2"`
 )
 
 const strategyDown = `taud_problem_since_timestamp_seconds{code="StrategyDown",endangers="false",needs_fix="true",` +
@@ -92,7 +93,7 @@ var causes = map[string][]string{
 	"TauDaemonPending":      {`taudaemon_state{` + operator + `,state="Pending"} 1x14 stale 1x14 stale`},
 	"TauDaemonReportStale":  {`taudaemon_state{` + operator + `,state="Unknown"} 1x60`},
 	"TauDaemonStalled":      {`taudaemon_state{` + operator + `,state="Stalled"} 1x60`},
-	"TauDaemonOperatorDown": {`leader_election_master_status{` + leader + `} 0x60`},
+	"TauDaemonOperatorDown": {`taudaemon_operator_working{` + leader + `} 0x60`}, // It still leads.
 }
 
 // losing returns the series of an agent with a maxLossPerDay of 30.
@@ -157,6 +158,21 @@ var cases = []struct {
 		[]string{`taudaemon_state{` + operator + `,state="Stalled"} 1x5 stale 1x5 stale 1x5 stale`}},
 	{"another operator has the agent", "TauDaemonStalled", true,
 		[]string{`taudaemon_other_operator{` + operator + `,operator="theirs"} 1x60`}},
+	{"the operator's pod is gone", "TauDaemonOperatorDown", true,
+		[]string{`taudaemon_operator_working{` + leader + `} 1x10 stale`}},
+	{"the operator works for a moment between crashes", "TauDaemonOperatorDown", true,
+		[]string{`taudaemon_operator_working{` + leader + `} ` + strings.Repeat("1 stale _ _ ", 15)}},
+	{"only another team's operator works", "TauDaemonOperatorDown", true, []string{
+		`taudaemon_operator_working{` + leader + `} 0x60`,
+		`taudaemon_operator_working{namespace="team-a",pod="taudaemon-manager"} 1x60`,
+	}},
+	{"the operator takes three minutes to start", ".+", false,
+		[]string{`taudaemon_operator_working{` + leader + `} _ 0 0 1x57`}},
+	{"a standby waits", ".+", false, []string{`taudaemon_operator_working{` + standby + `} 0x60`}},
+	{"a standby takes over", ".+", false, []string{
+		`taudaemon_operator_working{` + leader + `} 1x10 stale`,
+		`taudaemon_operator_working{` + standby + `} 0x12 1x47`,
+	}},
 	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{
 		`taud_position_base{` + agent + `} 1x60`,
 		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} _ 1 stale`,
@@ -278,8 +294,7 @@ func TestEachAlertHasACauseARunbookAndASeverity(t *testing.T) {
 
 // TestEveryQueryAsksForMetricsThatExist: a renamed metric would silence an alert.
 func TestEveryQueryAsksForMetricsThatExist(t *testing.T) {
-	// Of controller-runtime, and of Prometheus.
-	known := map[string]bool{"leader_election_master_status": true, "ALERTS": true}
+	known := map[string]bool{"ALERTS": true} // Prometheus itself adds this one.
 	for file, pattern := range map[string]string{
 		"daemon/report/testdata/metrics.txt": `(?m)^# TYPE (\S+)`,
 		"controllers/metrics.go":             `NewDesc\("([a-z_]+)"`,
