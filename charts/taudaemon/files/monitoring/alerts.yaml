@@ -227,12 +227,17 @@ spec:
         description: 'The reported head is inconsistent with the witnessed one. The daemon is ordered to halt.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonledgerrejected
     - alert: TauDaemonReportStale
-      expr: 'max by (namespace, name) (taudaemon_state{state="Unknown"}) == 1'
+      # A working operator either refreshes the report once a minute, or sets the state to Unknown. An
+      # old report in a state that ticks therefore means that the operator can't update the status.
+      expr: >-
+        max by (namespace, name) (taudaemon_state{state="Unknown"}) == 1
+        or max by (namespace, name) (taudaemon_state{state=~"Running|Paused|Quarantined"})
+        and time() - max by (namespace, name) (taudaemon_report_timestamp_seconds) > 300
       for: 3m
       labels: {severity: critical}
       annotations:
-        summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has stopped reporting'
-        description: 'Its state is unknown. Its node may be down.'
+        summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has no current report'
+        description: 'Its state is unknown. Its node may be down, or the operator cannot update its status.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonreportstale
     - alert: TauDaemonStalled
       # As in TauDaemonPending, a moment between two crashes must not reset the timer.

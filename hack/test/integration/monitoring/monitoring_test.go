@@ -173,6 +173,14 @@ var cases = []struct {
 		`taudaemon_operator_working{` + leader + `} 1x10 stale`,
 		`taudaemon_operator_working{` + standby + `} 0x12 1x47`,
 	}},
+	{"the operator can't write a status", "TauDaemonReportStale", true,
+		[]string{`taudaemon_report_timestamp_seconds{` + operator + `} 0x60`}},
+	{"a suspended agent keeps its last report", ".+", false, []string{
+		`taudaemon_report_timestamp_seconds{` + operator + `} 0x60`,
+		`taudaemon_state{` + operator + `,state="Suspended"} 1x60`,
+	}},
+	{"a status catches up after an outage of the operator", "TauDaemonReportStale", false,
+		[]string{`taudaemon_report_timestamp_seconds{` + operator + `} 0 stale _x18 0 0 1320+60x38`}},
 	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{
 		`taud_position_base{` + agent + `} 1x60`,
 		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} _ 1 stale`,
