@@ -31,3 +31,5 @@ spec:
     matchLabels: {app.kubernetes.io/managed-by: taudaemon-operator}
   endpoints:
   - port: http
+    # A new pod has a new address. With the address as instance, each restart would begin new series.
+    relabelings: [{sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}]
