@@ -88,7 +88,7 @@ func startManager(t *testing.T, f *fleet, options ...func(*rest.Config)) *writes
 		t.Fatal(err)
 	}
 	r := &TauDaemonReconciler{
-		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder(FieldOwner),
+		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Recorder: NewEventRecorder(mgr.GetClient()),
 		Clock: clock.RealClock{}, Settings: desired.Settings{Image: testImage}, Specs: specs.Bundled(),
 	}
 	if err := r.SetupWithManager(mgr); err != nil {

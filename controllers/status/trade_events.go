@@ -62,7 +62,6 @@ func newTrades(listed []v1alpha1.TradeEvent, recorded *v1alpha1.RecordedEvents) 
 			e.Message += " Some earlier orders have no Event. kubectl tau trades lists all trades."
 		}
 		recorded.Number = e.Number
-		// The recorder merges Events that differ only in their message, so the action names the trade.
 		events = append(events, Event{normal, e.Reason, fmt.Sprintf("Trade%d.%d", e.Epoch, e.Number), e.Message})
 	}
 	return events
