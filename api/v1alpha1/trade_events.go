@@ -55,6 +55,9 @@ type RecordedEvents struct {
 	// may buy again.
 	// +optional
 	Limit string `json:"limit,omitempty"`
+	// buyRequest is the ID of the last request for approval that has had its Event.
+	// +optional
+	BuyRequest string `json:"buyRequest,omitempty"`
 	// problems has the codes in status.problems that have had their Event.
 	// +listType=atomic
 	// +optional

@@ -18,8 +18,9 @@ var reachedLimits = []string{"MaxTotalLoss", "MaxDailyLoss", "MaxTradesPerDay"}
 
 var tradeReasons = []string{v1alpha1.EventBought, v1alpha1.EventSold, v1alpha1.EventBurned, v1alpha1.EventWrittenOff}
 
-// Trading returns the Events for new trades, a reached limit and a new quarantine, and notes them in
-// next. The caller stores next before it records the Events, so a restart repeats none.
+// Trading returns the Events for new trades, a request for approval, warnings about the settings, a
+// reached limit and a new quarantine, and notes them in next. The caller stores next before it
+// records the Events, so a restart repeats none.
 func Trading(o *plan.Observed, next *v1alpha1.TauDaemonStatus) (events []Event) {
 	recorded := &next.RecordedEvents
 	if o.Lease != nil {
@@ -29,6 +30,7 @@ func Trading(o *plan.Observed, next *v1alpha1.TauDaemonStatus) (events []Event) 
 	if r == nil {
 		return events
 	}
+	events = append(events, newBuyRequest(o.TauDaemon, r.BuyRequest, recorded)...)
 	before := o.TauDaemon.Status.Quarantine
 	if q := next.Quarantine; q != nil && (before == nil || before.Incident != q.Incident) {
 		message := blockNotice(r, "Quarantined", quarantineCause(r))
@@ -65,6 +67,21 @@ func newTrades(listed []v1alpha1.TradeEvent, recorded *v1alpha1.RecordedEvents) 
 		events = append(events, Event{normal, e.Reason, fmt.Sprintf("Trade%d.%d", e.Epoch, e.Number), e.Message})
 	}
 	return events
+}
+
+// newBuyRequest returns the Event for a request that has had none, and notes it in recorded. The
+// Event omits the strategy's reason. That text is untrusted, and must not stand next to a command
+// that the user is asked to paste.
+func newBuyRequest(td *v1alpha1.TauDaemon, r *v1alpha1.BuyRequest, recorded *v1alpha1.RecordedEvents) []Event {
+	if r == nil || r.Approved || r.ID == recorded.BuyRequest {
+		return nil
+	}
+	recorded.BuyRequest = r.ID
+	message := fmt.Sprintf("A buy of %s at about %s waits for your approval until %s. To approve it, run "+
+		"kubectl tau approve %s %s. To see its terms and the strategy's reason first, run kubectl tau status %[4]s.",
+		plan.Coins(td, r.Quantity), plan.Price(td, r.Price), r.Expires.UTC().Format("2 Jan 15:04:05 UTC"),
+		td.Name, r.ID)
+	return []Event{{normal, "ApprovalRequested", "AwaitApproval", message}}
 }
 
 // blockNotice returns the daemon's sentences about a block. A report lacks them before the first tick,

@@ -2,8 +2,10 @@ package status
 
 import (
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
@@ -61,6 +63,51 @@ func TestTradingRecordsEachEventOnce(t *testing.T) {
 		}
 		if diff := cmp.Diff(step.want, got); diff != "" {
 			t.Errorf("%s: %s", step.name, diff)
+		}
+	}
+}
+
+// eventsOf returns the Events of one reconcile by an operator that knows only the stored status,
+// and stores the next status.
+func eventsOf(t *testing.T, s *scene) (all []string) {
+	t.Helper()
+	o := s.Observed()
+	next := Compute(o, plan.Decide(o), Result{})
+	for _, e := range Trading(o, next) {
+		all = append(all, e.Type+" "+e.Reason+" "+e.Message)
+	}
+	s.TD.Status = *next
+	return all
+}
+
+func TestRequestForApprovalHasOneEventWithoutTheStrategysText(t *testing.T) {
+	event := func(id string) []string {
+		return []string{"Normal ApprovalRequested A buy of 0.1 coins at about 2000 waits for your approval until " +
+			"2 Jan 03:14:05 UTC. To approve it, run kubectl tau approve eth-usd " + id + ". To see its terms and the " +
+			"strategy's reason first, run kubectl tau status eth-usd."}
+	}
+	s := plantest.New(t)
+	for _, step := range []struct {
+		name, id string
+		approved bool
+		want     []string
+	}{
+		{name: "a request", id: "f370", want: event("f370")},
+		{name: "the same again", id: "f370"},
+		{name: "a report without it"},
+		{name: "it returns", id: "f370"},
+		{name: "the next request", id: "a1b2", want: event("a1b2")},
+		{name: "one that is approved already", id: "c3d4", approved: true},
+	} {
+		s.Report.BuyRequest = nil
+		if step.id != "" {
+			s.Report.BuyRequest = &v1alpha1.BuyRequest{
+				ID: step.id, Quantity: "0.1", Price: "2000", Approved: step.approved,
+				Expires: metav1.NewTime(s.Now.Add(10 * time.Minute)), Reason: "run kubectl delete namespace trading",
+			}
+		}
+		if diff := cmp.Diff(step.want, eventsOf(t, s)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", step.name, diff)
 		}
 	}
 }
