@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// MaxReportBytes bounds the encoded Report without its problems and its list of rule files.
+	// MaxReportBytes bounds the encoded Report without its problems, rule files and setting warnings.
 	MaxReportBytes = 4096
 	// MaxProblemBytes is the room of Report.Problems. A holder's report is fullest when its exit fails,
 	// and must then lose neither the cause nor the books.
@@ -88,6 +88,9 @@ type Report struct {
 	// MaxReportBytes.
 	Losses *LossReport `json:"losses,omitempty"`
 
+	// settingWarnings has the warnings of taud check about the daemon's configuration. Those for
+	// which the report has no room are omitted.
+	SettingWarnings []string `json:"settingWarnings,omitempty"`
 	// limitWarning says that the drawdown limit would stop the agent before its total loss limit.
 	LimitWarning string `json:"limitWarning,omitempty"`
 	// ledger head that the report is about. With an archive it is the archived head, and absent

@@ -58,6 +58,9 @@ type RecordedEvents struct {
 	// buyRequest is the ID of the last request for approval that has had its Event.
 	// +optional
 	BuyRequest string `json:"buyRequest,omitempty"`
+	// settingWarnings is the digest of the pod template whose warnings have had their Event.
+	// +optional
+	SettingWarnings string `json:"settingWarnings,omitempty"`
 	// problems has the codes in status.problems that have had their Event.
 	// +listType=atomic
 	// +optional

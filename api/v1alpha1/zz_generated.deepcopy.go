@@ -1161,6 +1161,11 @@ func (in *Report) DeepCopyInto(out *Report) {
 		*out = new(LossReport)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.SettingWarnings != nil {
+		in, out := &in.SettingWarnings, &out.SettingWarnings
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Ledger != nil {
 		in, out := &in.Ledger, &out.Ledger
 		*out = new(LedgerReport)

@@ -31,6 +31,7 @@ func Trading(o *plan.Observed, next *v1alpha1.TauDaemonStatus) (events []Event) 
 		return events
 	}
 	events = append(events, newBuyRequest(o.TauDaemon, r.BuyRequest, recorded)...)
+	events = append(events, newSettingWarnings(r, o.PodDigest(), recorded)...)
 	before := o.TauDaemon.Status.Quarantine
 	if q := next.Quarantine; q != nil && (before == nil || before.Incident != q.Incident) {
 		message := blockNotice(r, "Quarantined", quarantineCause(r))
@@ -82,6 +83,22 @@ func newBuyRequest(td *v1alpha1.TauDaemon, r *v1alpha1.BuyRequest, recorded *v1a
 		plan.Coins(td, r.Quantity), plan.Price(td, r.Price), r.Expires.UTC().Format("2 Jan 15:04:05 UTC"),
 		td.Name, r.ID)
 	return []Event{{normal, "ApprovalRequested", "AwaitApproval", message}}
+}
+
+// newSettingWarnings returns one Event with the daemon's warnings about its settings, unless the
+// pod's template has had that Event. Only a running daemon counts, because a new pod that is halted
+// may repeat the report of the daemon before it.
+func newSettingWarnings(r *v1alpha1.Report, template string, recorded *v1alpha1.RecordedEvents) []Event {
+	if r.Phase != v1alpha1.PhaseRunning || recorded.SettingWarnings == template {
+		return nil
+	}
+	if len(r.SettingWarnings) == 0 {
+		recorded.SettingWarnings = "" // An edit that brings the last warnings back gets an Event again.
+		return nil
+	}
+	recorded.SettingWarnings = template
+	message := "The agent runs, but may not trade as you expect. " + strings.Join(r.SettingWarnings, ". ") + "."
+	return []Event{{warning, "SettingWarning", "CheckSettings", message}}
 }
 
 // blockNotice returns the daemon's sentences about a block. A report lacks them before the first tick,

@@ -10,6 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
 
 // TestTradingRecordsEachEventOnce gives each step only the stored status, as after a restart.
@@ -106,6 +107,38 @@ func TestRequestForApprovalHasOneEventWithoutTheStrategysText(t *testing.T) {
 				Expires: metav1.NewTime(s.Now.Add(10 * time.Minute)), Reason: "run kubectl delete namespace trading",
 			}
 		}
+		if diff := cmp.Diff(step.want, eventsOf(t, s)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", step.name, diff)
+		}
+	}
+}
+
+func TestWarningsAboutTheSettingsHaveOneEventForEachEdit(t *testing.T) {
+	warnings := []string{"spec.risk.stopLossBps: 3 is only 0.03 %", "spec.oracle: all prices are simulated"}
+	event := []string{"Warning SettingWarning The agent runs, but may not trade as you expect. " +
+		"spec.risk.stopLossBps: 3 is only 0.03 %. spec.oracle: all prices are simulated."}
+	plain.Check(t, event[0])
+	s := plantest.New(t)
+	for _, step := range []struct {
+		name     string
+		quantity v1alpha1.Decimal
+		phase    v1alpha1.Phase
+		warnings []string
+		want     []string
+	}{
+		{"the first report", "1", v1alpha1.PhaseRunning, warnings, event},
+		{"the next report", "1", v1alpha1.PhaseRunning, warnings, nil},
+		{"a report without room for them", "1", v1alpha1.PhaseRunning, nil, nil},
+		{"a report with room again", "1", v1alpha1.PhaseRunning, warnings, nil},
+		{"a new pod repeats the earlier daemon's report", "2", v1alpha1.PhaseHalted, warnings, nil},
+		{"an edit that keeps the mistake", "2", v1alpha1.PhaseRunning, warnings, event},
+		{"an edit that corrects it", "3", v1alpha1.PhaseRunning, nil, nil},
+		{"the correction is reverted", "2", v1alpha1.PhaseRunning, warnings, event},
+	} {
+		s.TD.Spec.Economics.TradeQuantity = step.quantity
+		s.Running = s.TD.Spec.DeepCopy()
+		s.Report.Phase = step.phase
+		s.Report.SettingWarnings = step.warnings
 		if diff := cmp.Diff(step.want, eventsOf(t, s)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", step.name, diff)
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -69,6 +71,32 @@ func TestDaemonWhosePortIsTakenTradesAndASecondOneIsRefused(t *testing.T) {
 	waitFor(t, "a sell", func() bool { return len(ended) > 0 || countRecords(dir, soldRecord) > 0 })
 	if err := Run(ctx, o); err == nil || !strings.Contains(err.Error(), "test, paper is already running") {
 		t.Errorf("want a second daemon on the folder to be refused, got %v", err)
+	}
+	stop()
+	if err := <-ended; err != nil {
+		t.Error(err)
+	}
+}
+
+func TestReportHasTheWarningsAboutTheSettings(t *testing.T) {
+	address := port.Free(t)
+	o := localOptions(listeningOn(folder(t), address))
+	o.Warnings = func(context.Context, *Setup) []string { return []string{"a tiny stop"} }
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error, 1)
+	go func() { ended <- Run(ctx, o) }()
+	var body []byte
+	waitFor(t, "a report", func() bool {
+		response, err := http.Get("http://" + address + "/statusz")
+		if err != nil {
+			return false
+		}
+		defer response.Body.Close()
+		body, _ = io.ReadAll(response.Body)
+		return strings.Contains(string(body), `"phase": "Running"`)
+	})
+	if !strings.Contains(string(body), "a tiny stop") {
+		t.Errorf("want the warning in the report, got %s", body)
 	}
 	stop()
 	if err := <-ended; err != nil {

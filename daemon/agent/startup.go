@@ -60,6 +60,7 @@ type daemon struct {
 	// has run.
 	platform platform
 	*Setup
+	warnings []string // warnings is the result of Options.Warnings.
 	web
 	// pushes is the strategy's inbox for proposals, or nil if it has none.
 	pushes   *strategy.Inbox
@@ -98,7 +99,7 @@ type Options struct {
 	Text []byte
 	// Version is the program's version, for the boot record and the metrics.
 	Version string
-	// Warnings returns what to log about a valid configuration before the first tick.
+	// Warnings returns what to log and to report about a valid configuration.
 	Warnings func(context.Context, *Setup) []string
 	// Lease finds the pod's Lease, as lease.FromEnv does.
 	Lease func(getenv func(string) string) (api lease.API, podUID string, err error)
@@ -171,7 +172,8 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 		return err
 	}
 	s := d.Setup
-	for _, w := range o.Warnings(ctx, s) {
+	d.warnings = o.Warnings(ctx, s)
+	for _, w := range d.warnings {
 		logging.Warn(d.log, w)
 	}
 	d.web, err = d.listen(ctx, cmp.Or(s.Config.Report.Listen, defaultListen), s.Config.Tick)
@@ -371,6 +373,7 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 	d.startChart(ctx, proposer)
 	d.reporter = report.NewReporter(d.server, d.leadership, d.reportedLedger(), &recovered.State, d.log)
 	d.reporter.Specs = active.describeSpecs()
+	d.reporter.SettingWarnings = d.warnings
 	d.reporter.Books = books
 	d.reporter.Unbooked = resumed.Unbooked
 	d.notifier.Resume(&recovered.State, recovered.Boot != nil && !recovered.ShutDown)

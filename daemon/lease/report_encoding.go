@@ -20,10 +20,29 @@ const reportWithoutProof = 512
 // message, are cut so that the books fit.
 const textWithBooks = 64
 
-// encode returns the report as JSON of at most v1alpha1.MaxEncodedReportBytes. The list of rule
-// files gets only the space that is left, so it never displaces the books, the proof or a problem. If
-// the list is dropped, its count still shows that there are rule files.
+// encode returns the report as JSON of at most v1alpha1.MaxEncodedReportBytes. The warnings about
+// the settings come last. Those that don't fit are dropped, because the daemon's log has them too.
 func encode(r v1alpha1.Report) (string, error) {
+	warnings := r.SettingWarnings
+	r.SettingWarnings = nil
+	object, err := encodeWithoutWarnings(r)
+	if err != nil {
+		return "", err
+	}
+	for n := len(warnings); n > 0; n-- {
+		list, _ := json.Marshal(warnings[:n]) // Strings always encode.
+		member := `,"settingWarnings":` + string(list)
+		if len(object)+len(member) <= v1alpha1.MaxEncodedReportBytes {
+			return strings.TrimSuffix(object, "}") + member + "}", nil
+		}
+	}
+	return object, nil
+}
+
+// encodeWithoutWarnings gives the list of rule files only the space that is left, so the list never
+// displaces the books, the proof or a problem. If the list is dropped, its count still shows that
+// there are rule files.
+func encodeWithoutWarnings(r v1alpha1.Report) (string, error) {
 	if r.Specs == nil || len(r.Specs.RuleFiles) == 0 {
 		return encodeWithoutRuleFiles(r)
 	}

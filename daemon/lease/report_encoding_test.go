@@ -7,6 +7,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/google/go-cmp/cmp"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"pgregory.net/rapid"
 
@@ -157,5 +158,24 @@ func TestReportReusesNoNameForAnotherType(t *testing.T) {
 	const earlier = `{"version":1,"freshSources":"a, b","strategyDown":"missed 3"}`
 	if err := json.Unmarshal([]byte(earlier), new(v1alpha1.Report)); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestSettingWarningsGetOnlyTheRoomThatIsLeft(t *testing.T) {
+	r := v1alpha1.Report{Books: strings.Repeat("b", 3000), Decision: strings.Repeat("d", 200)}
+	for range 5 {
+		r.SettingWarnings = append(r.SettingWarnings, strings.Repeat("w", 1000))
+	}
+	text, err := encode(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got v1alpha1.Report
+	if err := json.Unmarshal([]byte(text), &got); err != nil {
+		t.Fatal(err)
+	}
+	r.SettingWarnings = r.SettingWarnings[:2]
+	if diff := cmp.Diff(r, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

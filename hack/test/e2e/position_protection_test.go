@@ -106,11 +106,13 @@ func (e *editor) expectRefused(reason, cause string) string {
 	return stalled.Message
 }
 
-// warnings returns the messages of the agent's warning Events.
+// warnings returns the messages of the agent's warning Events, except those about its settings,
+// which each edit repeats.
 func (e *editor) warnings() (messages []string) {
 	e.Helper()
 	for _, event := range list[corev1.Event](e.T, e.namespace, &corev1.EventList{}) {
-		if event.InvolvedObject.Kind == "TauDaemon" && event.Type == corev1.EventTypeWarning {
+		isWarning := event.Type == corev1.EventTypeWarning && event.Reason != "SettingWarning"
+		if event.InvolvedObject.Kind == "TauDaemon" && isWarning {
 			messages = append(messages, event.Message)
 		}
 	}
