@@ -86,4 +86,9 @@ type ControlReport struct {
 	// done is true if the last command succeeded.
 	// +optional
 	Done bool `json:"done,omitempty"`
+	// leftOrder is the client order ID of an order that flatten --keep-coins could not cancel,
+	// because the API key was another account's. That order can still sell your coins, so cancel it
+	// at the exchange. The field is cleared when you resume the agent.
+	// +optional
+	LeftOrder string `json:"leftOrder,omitempty"`
 }

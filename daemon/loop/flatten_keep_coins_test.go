@@ -199,6 +199,12 @@ func TestOrderThatIsLeftBehindIsReportedOnce(t *testing.T) {
 				askToKeepCoins(g.Agent)
 				g.expectKept("Cancel order " + id)
 				g.expect(!slices.Contains(g.requests, "cancel"), "no cancel")
+				g.expect(g.Loop.Status().Control.LeftOrder == id, "a report that names the order")
+				g.Lease.Give(controlcmd.Resume, g.State().Incident())
+				g.Tick(1)
+				g.Lease.Give(controlcmd.Pause, "")
+				g.Tick(1)
+				g.expect(g.Loop.Status().Control.LeftOrder == "", "no order in the report of a later pause")
 			},
 			[]execution.LeftCause{execution.OnAnotherAccount},
 		},

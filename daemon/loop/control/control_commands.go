@@ -73,6 +73,9 @@ func (k *Handler) ControlReport() v1alpha1.ControlReport {
 		r.Response = k.answered.Text
 		r.Done = k.answered.Done
 	}
+	if k.left.incident == r.Incident {
+		r.LeftOrder = k.left.id
+	}
 	return r
 }
 

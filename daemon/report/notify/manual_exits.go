@@ -2,8 +2,10 @@ package notify
 
 import (
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 )
 
 // noteCommand queues the write-off of a flatten --keep-coins, so that it is announced with its result.
@@ -11,6 +13,15 @@ func (n *Notifier) noteCommand(c *core.Command) {
 	if c.KeepsCoins() {
 		n.kept = c.WriteOff
 	}
+}
+
+// announceLeftOrder announces an order that the agent no longer tracks. Only flatten --keep-coins
+// leaves one on another account, and the message about the kept coins must name that order too.
+func (n *Notifier) announceLeftOrder(order execution.LeftOrder) {
+	if order.Cause == execution.OnAnotherAccount {
+		n.keptOrder = order.ID
+	}
+	n.post(Notification{Event: OrderLeft, Text: order.String()})
 }
 
 // announceKeptCoins announces a position that flatten --keep-coins has ended.
@@ -23,9 +34,10 @@ func (n *Notifier) announceKeptCoins(s *core.State) {
 		Quantity: n.kept.Qty.String(),
 		Price:    n.kept.Price.String(),
 		Text: "Wrote off " + n.coins(n.kept.Qty) + " at " + n.price(n.kept.Price) + " without a sale, as you " +
-			"asked. The coins are yours, and have no stop.",
+			"asked. " + explain.KeptCoins(n.keptOrder),
 	}, s))
 	n.kept = core.Fill{}
+	n.keptOrder = ""
 }
 
 // ownCoins is the state of announceManualSale for one position.

@@ -3,6 +3,8 @@ package notify
 import (
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -71,4 +73,27 @@ func TestOrderThatIsLeftBehindIsNamed(t *testing.T) {
 	r.Stopped(nil, nil)
 	r.expect("Stopped. Holding 1 ETH, bought at 2,000 USD. Only the stop order at 1,900 USD protects it now. " +
 		"If this agent will not run again, cancel the order 3f9c at the exchange.")
+}
+
+func TestKeptCoinsNameTheOrderThatStaysOnAnotherAccount(t *testing.T) {
+	r := newRecorder(t)
+	var events []string
+	r.OnTrade = func(_, text string) { events = append(events, text) }
+	keep := func() {
+		r.Observer().Command(&core.Command{Control: controlcmd.KeepCoins, WriteOff: at("1", "2000")})
+		r.see(core.State{})
+	}
+	r.see(held("1"))
+	r.Observer().Left(execution.LeftOrder{ID: "3f9c", Stop: true, Cause: execution.OnAnotherAccount})
+	keep()
+	r.see(held("1"))
+	keep()
+	const wroteOff = "Wrote off 1 ETH at 2,000 USD without a sale, as you asked. "
+	want := []string{
+		wroteOff + "Cancel order 3f9c on the previous account, where it can still sell. The trade broke even.",
+		wroteOff + "The coins are yours, and have no stop. The trade broke even.",
+	}
+	if diff := cmp.Diff(want, events); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
 }
