@@ -16,9 +16,6 @@ const secretsDir = "/secrets"
 // SecretsVolume is the pod's volume with all Secrets.
 const SecretsVolume = "secrets"
 
-// allowedInbox is the key by which a Secret allows its token to authenticate an inbox's senders.
-const allowedInbox = "allowed-inbox"
-
 // secretKeys maps a Secret's name and a key to whether the pod requires that key. Each use of a
 // Secret also requires an opt-in key, such as allowed-hosts. The kubelet mounts nothing if one is
 // missing, so an editor cannot bring another program's Secret into the pod.
@@ -119,7 +116,7 @@ func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 	if t := s.Strategy; t != nil && t.HTTP != nil {
 		all.add(t.HTTP.SecretRef, credential.Token, credential.AllowedHosts)
 	} else if t != nil && t.Inbox != nil {
-		all.add(&t.Inbox.SecretRef, credential.Token, allowedInbox)
+		all.add(&t.Inbox.SecretRef, credential.Token, credential.AllowedInbox)
 	}
 	if s.Ledger.Archive.Enabled() {
 		all.addArchive(&s.Ledger.Archive.SecretRef)

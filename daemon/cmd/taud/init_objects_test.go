@@ -1,13 +1,20 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/specs"
 )
 
 // wantConfigMap checks that kustomize makes a number of agents from a folder, and besides them only
@@ -65,4 +72,53 @@ func TestInitNamesTheInboxSecretAfterTheFirstAgent(t *testing.T) {
 	if code, _, stderr := command(t, "check", "--config", dir+"/agent.yaml"); code != 0 {
 		t.Errorf("want both agents to find the token, got exit %d: %s", code, stderr)
 	}
+}
+
+// TestInitWritesEveryKeyThatThePodRequires: kubectl create secret --from-file makes a key of each
+// file, and the kubelet starts no pod while a required key is missing.
+func TestInitWritesEveryKeyThatThePodRequires(t *testing.T) {
+	for _, flags := range []string{
+		"", "--markets BTC/USD,ETH/USD", "--venue binance", "--venue binance-us",
+		"--mcp", "--mcp --markets SOL/USD,ETH/USD", "--mcp --venue binance",
+	} {
+		dir := t.TempDir()
+		command(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
+		file, err := manifest.ReadPortfolio(filepath.Join(dir, "agent.yaml"), config.Machine{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		agents, err := file.Configs()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, agent := range agents {
+			for _, path := range requiredSecretFiles(t, agent.Resource) {
+				if _, err := os.Stat(filepath.Join(dir, "secrets", path)); err != nil {
+					t.Errorf("taud init %s: want the file secrets/%s, got %v", flags, path, err)
+				}
+			}
+		}
+	}
+}
+
+// requiredSecretFiles returns SECRET/KEY for each key without which the agent's pod does not start.
+func requiredSecretFiles(t *testing.T, td *v1alpha1.TauDaemon) (paths []string) {
+	t.Helper()
+	rendered, err := desired.Render(td, desired.Settings{Image: "taud"}, specs.Bundled(), "script")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, volume := range rendered.Template.Apply.Spec.Volumes {
+		if *volume.Name != desired.SecretsVolume {
+			continue
+		}
+		for _, source := range volume.Projected.Sources {
+			for _, item := range source.Secret.Items {
+				if !*source.Secret.Optional {
+					paths = append(paths, *item.Path)
+				}
+			}
+		}
+	}
+	return paths
 }

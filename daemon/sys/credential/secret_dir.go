@@ -23,6 +23,9 @@ const (
 	Key        = "key"         // of an account on a chain, in hex or as a keystore
 	Password   = "password"    // of that keystore
 
+	// AllowedInbox lets a pod use the Secret's token to authenticate the senders to an inbox.
+	AllowedInbox = "allowed-inbox"
+
 	NotifyURL    = "notify-url"    // of a receiver of notifications
 	HeartbeatURL = "heartbeat-url" // of the heartbeat
 

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
 //go:embed init_mcp.yaml
@@ -24,8 +25,10 @@ func writeMCPAgent(out io.Writer, dir, firstAgent string, text []byte) error {
 		return err
 	}
 	secret := filepath.Join("secrets", firstAgent+inboxSecretSuffix)
-	token := newFile{filepath.Join(secret, "token"), []byte(rand.Text() + rand.Text() + "\n")}
-	if err := writeFolder(dir, text, token, newFile{"mcp.json", client}); err != nil {
+	token := newFile{filepath.Join(secret, credential.Token), []byte(rand.Text() + rand.Text() + "\n")}
+	// Only a pod requires this key. With it, the folder also works as a cluster's Secret.
+	allowed := newFile{filepath.Join(secret, credential.AllowedInbox), []byte("true\n")}
+	if err := writeFolder(dir, text, token, allowed, newFile{"mcp.json", client}); err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "wrote your settings to %s, and the model's token to %s\n"+
