@@ -3,7 +3,6 @@ package plan
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -197,12 +196,9 @@ func exit(container string, ended *corev1.ContainerStateTerminated) string {
 	return fmt.Sprintf("exited with code %d (%s)", ended.ExitCode, cause)
 }
 
-// placeInPod matches a line number in the pod's copy of the manifest, which is not the user's file.
-var placeInPod = regexp.MustCompile(desired.ConfigDir + `/agent\.yaml(:\d+)*: `)
-
 // lastWords returns a container's termination message in one line.
 func lastWords(ended *corev1.ContainerStateTerminated) string {
-	return strings.ReplaceAll(placeInPod.ReplaceAllString(strings.TrimSpace(ended.Message), ""), "\n", "; ")
+	return strings.ReplaceAll(strings.TrimSpace(ended.Message), "\n", "; ")
 }
 
 // secretsNeeded names the Secrets that the pod needs to start. The operator cannot check whether

@@ -270,7 +270,7 @@ func TestFailedTrialNamesItsCause(t *testing.T) {
 		}}
 	}
 	for want, given := range map[string]func(*observed){
-		"and failed: a is 0.":               onTrial(ended(daemon, 2, "Error", "/etc/taud/agent.yaml:24: a is 0"), 0),
+		"and failed: a is 0.":               onTrial(ended(daemon, 2, "Error", "a is 0"), 0),
 		"and failed: 0 of 3 sources agree.": onTrial(ended(daemon, 1, "Error", "0 of 3 sources agree"), 0),
 		"exited with code 137 (OOMKilled).": onTrial(ended(daemon, 137, "OOMKilled", ""), 0),
 		"may have too little CPU":           onTrial(running(daemon), 2*time.Minute),

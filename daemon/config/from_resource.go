@@ -29,6 +29,9 @@ const (
 // those of [Machine.WithDefaults]. The error joins one *agentspec.Error for each problem, located
 // by origin.
 func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, error) {
+	if m.Admitted {
+		origin = agentspec.Origin{} // The operator has written the pod's file, so its lines would mislead.
+	}
 	s := &td.Spec
 	dataRoot := m.DataDir
 	m.DataDir, m.LedgerDir = m.Folders(agentspec.IdentityOf(td)) // from here on, m serves this agent alone
@@ -80,6 +83,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 		Spans:    agentspec.SpansOf(s),
 		Written:  newWritten(s),
 		origin:   origin,
+		inPod:    m.Admitted,
 	}
 	c.CommandFlags = m.commandFlags(td.Namespace)
 	c.Tick.Phase = newPhase(c.Name, s)

@@ -1,11 +1,13 @@
 package config
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
@@ -28,7 +30,7 @@ func (c *Config) CheckFiles() error {
 	needProgram(&p, &c.Strategy)
 	for _, each := range c.Credentials() {
 		if !each.Webhook {
-			needCredential(&p, each)
+			c.needCredential(&p, each)
 		}
 	}
 	return p.Err(c.origin)
@@ -43,7 +45,7 @@ func (c *Config) CheckFilesForExit() error {
 		if each.CheckExit != nil {
 			each.Check = each.CheckExit
 		}
-		needUsable(&p, each)
+		c.needUsable(&p, each)
 	}
 	return p.Err(c.origin)
 }
@@ -54,7 +56,7 @@ func (c *Config) CheckFilesForExit() error {
 func (c *Config) CheckNotifications() error {
 	var p agentspec.Problems
 	for _, each := range c.Notify.credentials() {
-		needCredential(&p, each)
+		c.needCredential(&p, each)
 	}
 	return p.Err(c.origin)
 }
@@ -65,7 +67,7 @@ func (c *Config) CheckCredentials(selected func(Credential) bool) error {
 	var p agentspec.Problems
 	for _, each := range c.Credentials() {
 		if selected(each) {
-			needUsable(&p, each)
+			c.needUsable(&p, each)
 		}
 	}
 	return p.Err(c.origin)
@@ -112,43 +114,68 @@ func needProgram(p *agentspec.Problems, s *Strategy) {
 }
 
 // needCredential checks a credential's file, its permissions and its owner's limits.
-func needCredential(p *agentspec.Problems, c Credential) {
-	info, err := os.Stat(string(c.File))
+func (c *Config) needCredential(p *agentspec.Problems, cred Credential) {
+	info, err := os.Stat(string(cred.File))
 	if err == nil && info.Mode().IsRegular() && info.Mode().Perm()&0o007 != 0 {
-		p.Add(c.Key,
+		p.Add(cred.Key,
 			"expected a file that others cannot read or write, found mode %04o of %s: run chmod o= on the file",
-			info.Mode().Perm(), c.File)
+			info.Mode().Perm(), cred.File)
 		return
 	}
-	needUsable(p, c)
+	c.needUsable(p, cred)
 }
 
 // needUsable checks that a credential can be read, and that its owner allows its use.
-func needUsable(p *agentspec.Problems, c Credential) {
-	if _, err := os.Stat(string(c.File)); os.IsNotExist(err) {
-		missingCredential(p, c)
+func (c *Config) needUsable(p *agentspec.Problems, cred Credential) {
+	if _, err := os.Stat(string(cred.File)); os.IsNotExist(err) {
+		c.missingCredential(p, cred)
 		return
 	}
-	if !needFile(p, c.Key, string(c.File)) {
+	if !needFile(p, cred.Key, string(cred.File)) {
 		return
 	}
-	if err := c.Check(); err != nil {
-		p.Add(c.Key, "the credential may not be used as configured: %v", err)
+	if err := cred.Check(); err != nil {
+		p.Add(cred.Key, "the credential may not be used as configured: %v", err)
 	}
 }
 
-// missingCredential reports a credential that has no file. It names the Secret, because the path means
-// nothing to a user whose pod mounts it.
-func missingCredential(p *agentspec.Problems, c Credential) {
-	path := string(c.File)
+// missingCredential reports a credential that has no file.
+func (c *Config) missingCredential(p *agentspec.Problems, cred Credential) {
+	path := string(cred.File)
 	switch secret := filepath.Dir(path); {
-	case c.Inbound:
-		p.Add(c.Key, "expected a file with a token at %s, found none; create one: (umask 077; mkdir -p %s; "+
+	case cred.Optional:
+	case c.inPod:
+		p.Add(cred.Key, "%s", c.describeMissingKeys(cred))
+	case cred.Inbound:
+		p.Add(cred.Key, "expected a file with a token at %s, found none; create one: (umask 077; mkdir -p %s; "+
 			"openssl rand -hex 20 > %[1]s)", path, secret)
-	case !c.Optional:
-		p.Add(c.Key, "the Secret %q is missing, or lacks the key %q: there is no file %s",
+	default:
+		p.Add(cred.Key, "the Secret %q is missing, or lacks the key %q: there is no file %s",
 			filepath.Base(secret), filepath.Base(path), path)
 	}
+}
+
+// describeMissingKeys names the Secret of a credential, and all keys that the same field misses in
+// that Secret. Each of those keys thus gets the same text, which Problems.Err lists once.
+func (c *Config) describeMissingKeys(cred Credential) string {
+	secret := filepath.Dir(string(cred.File))
+	var keys []string
+	for _, each := range c.Credentials() {
+		dir, key := filepath.Split(string(each.File))
+		required := each.Key == cred.Key && filepath.Clean(dir) == secret && !each.Optional
+		if _, err := os.Stat(string(each.File)); required && os.IsNotExist(err) {
+			keys = append(keys, strconv.Quote(key))
+		}
+	}
+	lacks := "lacks the key "
+	if len(keys) > 1 {
+		lacks = "lacks the keys "
+	}
+	// The kubelet creates no folder for a Secret that has none of the keys that it should mount.
+	if _, err := os.Stat(secret); err != nil {
+		lacks = "is missing, or " + lacks
+	}
+	return fmt.Sprintf("the Secret %q %s%s", filepath.Base(secret), lacks, strings.Join(keys, " and "))
 }
 
 // needFile reports whether there is a file to read.

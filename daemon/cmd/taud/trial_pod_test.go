@@ -54,7 +54,7 @@ func TestTrialChecksAConfigurationWithoutTheVenueOrALedger(t *testing.T) {
 	t.Setenv(agentspec.EnvTrialChecks, "url,notifications")
 	for spec, want := range map[string]string{
 		"": "",
-		"venue: {kraken: {secretRef: {name: typo}}}":   "secrets/typo",
+		"venue: {kraken: {secretRef: {name: typo}}}":   `the Secret "typo" is missing`,
 		"ledger: {archive: {secretRef: {name: typo}}}": `spec.ledger.archive.secretRef: the Secret "typo" is missing`,
 		"engine: {type: Tau, tau: {path: /bin/sh}}":    "spec.engine.tau",
 
@@ -122,5 +122,20 @@ func TestTrialFailsWithoutPricesLong(t *testing.T) {
 	t.Parallel()
 	if got := trial(t, "http://127.0.0.1:1", ""); !strings.HasPrefix(got, "0 of 1 sources agree, not feed") {
 		t.Errorf("expected a message that names the source, found %q", got)
+	}
+}
+
+func TestTrialNamesAMissingSecretOnceAndNoPathInThePod(t *testing.T) {
+	for spec, want := range map[string]string{
+		"ledger: {archive: {secretRef: {name: typo}}}": `spec.ledger.archive.secretRef: ` +
+			`the Secret "typo" is missing, or lacks the keys "url" and "ledger-key"`,
+		"ledger: {archive: {secretRef: {name: key}}}": `spec.ledger.archive.secretRef: ` +
+			`the Secret "key" lacks the keys "url" and "ledger-key"`,
+		"strategy: {inbox: {secretRef: {name: typo}}}": `spec.strategy.inbox.secretRef: ` +
+			`the Secret "typo" is missing, or lacks the key "token"`,
+	} {
+		if got := trial(t, prices(t), spec); got != want {
+			t.Errorf("%s:\nwant %s\ngot  %s", spec, want, got)
+		}
 	}
 }
