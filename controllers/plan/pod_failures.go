@@ -172,9 +172,11 @@ func PodFailure(pod *corev1.Pod) string {
 			c.State.Waiting.Reason, pullAdvice(pod), c.State.Waiting.Message)
 	case c.State.Waiting != nil && last != nil:
 		return fmt.Sprintf("%s %s, and is waiting: %s", in, exit(c.Name, last), c.State.Waiting.Reason)
+	case secretsNeeded(pod) != "":
+		return secretsNeeded(pod)
 	case c.State.Waiting != nil:
 		return strings.TrimSpace(fmt.Sprintf("%s is waiting: %s %s", in, c.State.Waiting.Reason,
-			cmp.Or(c.State.Waiting.Message, secretsNeeded(pod))))
+			c.State.Waiting.Message))
 	case c.State.Terminated != nil:
 		return in + " " + exit(c.Name, c.State.Terminated)
 	}
@@ -201,10 +203,15 @@ func lastWords(ended *corev1.ContainerStateTerminated) string {
 	return strings.ReplaceAll(strings.TrimSpace(ended.Message), "\n", "; ")
 }
 
-// secretsNeeded names the Secrets that the pod needs to start. The operator cannot check whether
-// they exist.
+// secretsNeeded names the Secrets that the pod needs to start, with the commands that create them.
+// It returns "" unless the pod waits for its volumes, and needs a Secret. The operator may not read
+// Secrets, so it can't tell whether they exist.
 func secretsNeeded(pod *corev1.Pod) string {
-	var names []string
+	waiting := Container(pod).State.Waiting
+	if waiting == nil || Stuck(waiting) || slices.ContainsFunc(pod.Status.Conditions, readyToStart) {
+		return ""
+	}
+	var names, commands []string
 	for _, v := range pod.Spec.Volumes {
 		if v.Projected == nil {
 			continue
@@ -217,14 +224,21 @@ func secretsNeeded(pod *corev1.Pod) string {
 			for i, item := range source.Secret.Items {
 				keys[i] = item.Key
 			}
-			names = append(names, source.Secret.Name+" with "+strings.Join(keys, ", "))
+			name := source.Secret.Name
+			names = append(names, "the Secret "+name+" with the keys "+strings.Join(keys, ", "))
+			commands = append(commands, "kubectl create secret generic "+name+" --from-file=secrets/"+name)
 		}
 	}
-	if mounted := slices.ContainsFunc(pod.Status.Conditions, readyToStart); mounted || names == nil {
+	if names == nil {
 		return ""
 	}
-	return fmt.Sprintf("(it needs the Secret %s; see kubectl describe pod %s)",
-		strings.Join(names, ", and the Secret "), pod.Name)
+	state := "has not started"
+	if waiting.Message != "" {
+		state += " (" + waiting.Message + ")"
+	}
+	return fmt.Sprintf("pod %s %s, and needs %s. To create a missing Secret from a folder with one file for each "+
+		"key, run %s. If the Secret exists, add any key that it lacks, or see kubectl describe pod %[1]s",
+		pod.Name, state, strings.Join(names, ", and "), strings.Join(commands, ", or "))
 }
 
 // SlimPod returns the parts of pod that this package and package status read. The operator caches

@@ -30,8 +30,11 @@ func notWorking(v view) (string, string, bool) {
 	if !outage.Stalled || corrected || v.p.Replicas == 0 {
 		return "", "", false
 	}
-	const advice = ". The daemon is not working, so only a stop order at the exchange, if there is one, " +
-		"can sell an open position. Correct the cause, or revert the last edit"
+	advice := ". Correct the cause, or revert the last edit"
+	if v.o.MayHold() != "" {
+		advice = ". The daemon is not working, so only a stop order at the exchange, if there is one, " +
+			"can sell an open position" + advice
+	}
 	if loop := outage.Loop(); loop != "" {
 		return v1alpha1.ReasonPodFailed, "the daemon's " + loop + advice, true
 	}

@@ -41,6 +41,8 @@ func repeats(c metav1.Condition, a *status.Agent) bool {
 		return true
 	case c.Type == v1alpha1.ConditionProtected: // see the row "exchange stop"
 		return alarmed
+	case c.Status == metav1.ConditionUnknown && c.Reason == v1alpha1.ReasonWaitingForPod:
+		return len(a.Told) > 0 // The cause says why no pod runs.
 	case c.Type != v1alpha1.ConditionHealthy:
 		return false
 	case c.Status == metav1.ConditionUnknown: // The cause says why no daemon reports a tick.

@@ -37,7 +37,7 @@ func Join(flags ...Flag) string {
 
 var (
 	kubectlCommand = regexp.MustCompile(`\bkubectl (tau (ledger )?[a-z][a-z-]*|logs|events|exec|drain|apply|` +
-		`delete node [\w.-]*\w|(annotate|describe|get|delete|patch) [a-z][\w/,-]*\w)\b`)
+		`(delete node|create secret generic) [\w.-]*\w|(annotate|describe|get|delete|patch) [a-z][\w/,-]*\w)\b`)
 	clusterWide = regexp.MustCompile(`^kubectl (drain|apply|\w+ (node|storageclass))`)
 	taudCommand = regexp.MustCompile(`(^|[\s(])taud (ledger )?[a-z][a-z-]*`)
 	needsID     = regexp.MustCompile(` (approve|deny|resolve)$`)
