@@ -152,8 +152,12 @@ func TestSpecsThatAreNotProvenLeaveTheLivePodAloneLong(t *testing.T) {
 		w.expectReplaced(string(outcome), false)
 		w.expectCondition(v1alpha1.ConditionSpecsProven, status, string(outcome))
 		w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonSpecsNotProven)
-		if m := w.condition(v1alpha1.ConditionSpecsProven).Message; !strings.Contains(m, "the first boot") {
-			t.Errorf("expected the trace, found %q", m)
+		want := "the first boot"
+		if outcome == proof.Refuted { // Its detail is a table, which stays in status.proof.
+			want = "--details"
+		}
+		if m := w.condition(v1alpha1.ConditionSpecsProven).Message; !strings.Contains(m, want) {
+			t.Errorf("%s: expected a message with %q, found %q", outcome, want, m)
 		}
 	}
 	if orders, _ := w.commands(); !orders.ReduceOnly || w.set().Generation != before {

@@ -35,6 +35,10 @@ func specsProven(v view) metav1.Condition {
 	}
 	c.Reason = orElse(s.Outcome, v1alpha1.ReasonProving)
 	c.Message = s.Detail
+	if proof.Outcome(s.Outcome) == proof.Refuted { // Its detail is a table of many lines.
+		c.Message = "to see how the specs can break a safety property, run kubectl tau status " +
+			o.TauDaemon.Name + " --details"
+	}
 	switch outcome := proof.Outcome(s.Outcome); {
 	case outcome == proof.Proven:
 		c.Status = metav1.ConditionTrue
@@ -42,8 +46,11 @@ func specsProven(v view) metav1.Condition {
 	case outcome.Final():
 		c.Status = metav1.ConditionFalse
 	}
-	if o.TauDaemon.Spec.Mode != v1alpha1.ModeLive {
+	switch {
+	case o.TauDaemon.Spec.Mode != v1alpha1.ModeLive:
 		c.Message = "your Tau specs have not passed the safety proof, which only mode Live requires; " + c.Message
+	case c.Status == metav1.ConditionFalse:
+		c.Message = "your Tau specs may not trade real money; " + c.Message
 	}
 	return c
 }

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/proof"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 )
 
@@ -30,6 +31,20 @@ func conditionRows(v *view, a *status.Agent) (rows []status.Row) {
 			rows = append(rows, status.Row{Text: line})
 		}
 	}
+	return rows
+}
+
+// counterexampleRows returns how the user's specs can break a safety property, if the proof has
+// refuted them and the user has asked for details.
+func counterexampleRows(v *view) (rows []status.Row) {
+	p := v.Status.Proof
+	if !v.details || p == nil || proof.Outcome(p.Outcome) != proof.Refuted {
+		return nil
+	}
+	for line := range strings.SplitSeq(strings.TrimSpace(p.Detail), "\n") {
+		rows = append(rows, status.Row{Text: line})
+	}
+	rows[0].Topic = "proof"
 	return rows
 }
 

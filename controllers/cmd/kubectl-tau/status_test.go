@@ -6,7 +6,10 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 )
@@ -34,6 +37,20 @@ func TestStatusOfANewAgentWithoutItsSecretGivesTheCommandOnce(t *testing.T) {
 			if strings.Count(out, command) != 1 || strings.Contains(out, "open position") {
 				t.Errorf("after %s: want %q once, and no warning about a position, got\n%s", age, command, out)
 			}
+		}
+	}
+}
+
+func TestStatusShowsTheCounterexampleOnlyWithDetails(t *testing.T) {
+	td := quarantined()
+	td.Status.Proof = &v1alpha1.ProofStatus{Outcome: "Refuted", Detail: "refuted: freshness\n1  the first boot\n"}
+	td.Status.Conditions = append(td.Status.Conditions, metav1.Condition{
+		Type: v1alpha1.ConditionSpecsProven, Status: metav1.ConditionFalse, Reason: "Refuted", Message: "unsafe",
+	})
+	for flag, want := range map[string]int{"--details=false": 0, "--details": 1} {
+		out, err := run(t, nil, []client.Object{td}, "status", "eth", flag)
+		if err != nil || strings.Count(out, "the first boot") != want {
+			t.Errorf("%s: want the trace %d times, got %v and\n%s", flag, want, err, out)
 		}
 	}
 }

@@ -50,7 +50,7 @@ func TestWrongKernelNeverTradesLive(t *testing.T) {
 	})
 	c := condition(td, v1alpha1.ConditionSpecsProven)
 	t.Logf("%s after %.1f s: %s", c.Reason, took.Seconds(), c.Message)
-	if c.Reason != "Refuted" || !strings.Contains(c.Message, "the first boot") || pod(t, name) != nil ||
+	if c.Reason != "Refuted" || !strings.Contains(td.Status.Proof.Detail, "the first boot") || pod(t, name) != nil ||
 		len(m.Log()) > 0 {
 		t.Fatalf("expected a trace, no pod and no request to the exchange, found %+v and %q", c, m.Log())
 	}
