@@ -57,8 +57,24 @@ func ledgerCommand(p *plugin) *cobra.Command {
 		},
 	}
 	p.outputFlag(verify, backup)
-	c.AddCommand(verify, showCommand(p), prove, backup)
+	c.AddCommand(verify, showCommand(p), prove, backup, restoreCommand())
 	return c
+}
+
+// restoreCommand only points to the procedure. Without this command, the plugin would take restore
+// for a misspelling of restart.
+func restoreCommand() *cobra.Command {
+	refuse := func(*cobra.Command, []string) error {
+		return errors.New("nothing was restored, because a restore takes several steps in a cluster. " +
+			"Follow docs/reference/recovery-cases.md#restore-a-backup-in-a-cluster")
+	}
+	// Arguments are checked before the plugin connects, so the answer needs no cluster.
+	return &cobra.Command{
+		Use:   "restore",
+		Short: "Say where to find the steps that restore a backup",
+		Args:  refuse,
+		RunE:  refuse,
+	}
 }
 
 // ledgerPath returns the folder of the agent's ledger in its pod.

@@ -43,7 +43,8 @@ func restoreCommand() *cobra.Command {
 		Short: "Restore a backup under a new origin and key, with a record that references the old head",
 		Long: "Restore a backup. The restored ledger gets a new unique name (its origin), a new signing key,\n" +
 			"and a record that says where the backup ended.\n" +
-			"If the folder LEDGER exists, it is moved to a new folder beside it, and never deleted.",
+			"If the folder LEDGER exists, it is moved to a new folder beside it, and never deleted.\n" +
+			"For an agent in a cluster, follow docs/reference/recovery-cases.md#restore-a-backup-in-a-cluster.",
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, head, old, err := ledger.Replace(args[0], args[1], time.Now().UnixMilli(), progress(c.ErrOrStderr()))
