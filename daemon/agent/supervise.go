@@ -168,7 +168,7 @@ func (d *daemon) startNotifier(ctx context.Context) {
 func (m *Member) CheckStart() error {
 	_, invalid := NewSetup(m.Config)
 	_, strays := state.CheckStrays(m.Config, m.Process...)
-	return errors.Join(m.Fault, invalid, CheckPolicy(m.Config), strays, state.CheckBudget(m.Config))
+	return errors.Join(m.Fault, invalid, strays, state.CheckBudget(m.Config))
 }
 
 // MayHold reports whether the agent's ledger, or its archive, may have a position or an open order.

@@ -63,3 +63,26 @@ func TestCheckJudgesALiveManifestWithoutItsSecrets(t *testing.T) {
 		}
 	}
 }
+
+func TestRunOfAFlatAgentOutsideItsPolicyPrintsTheViolationOnce(t *testing.T) {
+	dir := t.TempDir()
+	put(t, dir, "agent.yaml", `apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata: {name: eth}
+spec:
+  market: ETH/USD
+  economics: {capital: "1000", tradeQuantity: "1"}
+  risk: {maxLossPerDay: "30", maxTotalLoss: "150"}
+---
+apiVersion: taudaemon.io/v1alpha1
+kind: RiskPolicy
+metadata: {name: default}
+spec:
+  budget: "5000"
+  allocations: [{name: eth, market: ETH/USD, capital: "500", maxLossPerDay: "30", maxTotalLoss: "150"}]
+`)
+	code, _, stderr := command(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
+	if code != exitUnsaid || strings.Count(stderr, "the RiskPolicy requires at most 500") != 1 {
+		t.Errorf("want the exit code 2 and the violation once, got %d and %s", code, stderr)
+	}
+}
