@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -172,7 +173,7 @@ func TestArchivedHeadThatIsMissingOrStandsStillIsNoFault(t *testing.T) {
 	r.Ledger = w.book.Head(8) // the last head of the previous pod, which had another archive
 	r.Archive.Error = "the store is down"
 	failing := []v1alpha1.Problem{{
-		Code:    v1alpha1.ReasonArchiveFailing,
+		Code:    string(fault.ArchiveFailing),
 		Since:   metav1.NewTime(r.Time().Add(-v1alpha1.ProblemGrace)),
 		Message: "nothing is bought until the ledger's archive works",
 		Detail:  r.Archive.Error,
@@ -180,7 +181,7 @@ func TestArchivedHeadThatIsMissingOrStandsStillIsNoFault(t *testing.T) {
 	r.Problems = failing
 	w.report(r)
 	w.settle()
-	w.expectStalled(v1alpha1.ReasonArchiveFailing, "has not worked yet")
+	w.expectStalled(string(fault.ArchiveFailing), "has not worked yet")
 
 	r.Ledger = w.book.Head(9)
 	r.Archive.Error = ""
@@ -209,7 +210,8 @@ func TestArchivedHeadThatIsMissingOrStandsStillIsNoFault(t *testing.T) {
 	if found := w.resource().Status.Archive; found == nil || *found != want {
 		t.Errorf("expected status.archive %+v, found %+v", want, found)
 	}
-	const event = "Warning ArchiveFailing nothing is bought until the ledger's archive works (the store is down)"
+	const event = "Warning ArchiveFailing the agent buys nothing, because it can't copy its ledger to the " +
+		"archive (the store is down); check the object store and the archive's Secret"
 	if found := w.events(); !slices.Equal(found, []string{event}) {
 		t.Errorf("expected the one Event %q, found %q", event, found)
 	}

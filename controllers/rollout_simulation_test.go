@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -339,7 +340,7 @@ func (w *walk) leftOver() string {
 		return "a trial pod is left"
 	case len(configMaps) > 0:
 		return "a ConfigMap is left"
-	case w.resource().Status.Rollout != v1alpha1.RolloutStatus{}:
+	case !reflect.ValueOf(w.resource().Status.Rollout).IsZero():
 		return "status.rollout is left"
 	}
 	return ""

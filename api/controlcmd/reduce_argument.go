@@ -46,3 +46,6 @@ func ParseKeep(text string) (percent int, _ error) {
 }
 
 func isPart(percent int) bool { return percent >= 1 && percent <= 99 }
+
+// NoReason is what the ledger records for a halt whose user has given no reason.
+const NoReason = "ordered by the user"

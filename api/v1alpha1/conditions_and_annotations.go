@@ -66,16 +66,6 @@ const (
 	ReasonManualReleaseRequired = "ManualReleaseRequired"
 	// ReasonNoCandles: the strategy can't be asked, because the exchange's candles do not arrive.
 	ReasonNoCandles = "NoCandles"
-	// ReasonSignalRefused: the last request with the inbox's token had an invalid body.
-	ReasonSignalRefused = "SignalRefused"
-	// ReasonNotListening: the daemon runs, but its page or inbox can't listen.
-	ReasonNotListening = "NotListening"
-	// ReasonNotNotifying: the daemon runs, but a Secret of its notifications is missing or
-	// unusable.
-	ReasonNotNotifying = "NotNotifying"
-	// ReasonArchiveFailing: the daemon runs, but buys nothing, because its archive has never
-	// worked.
-	ReasonArchiveFailing = "ArchiveFailing"
 	// ReasonNoReport: the pod has not reported yet.
 	ReasonNoReport = "NoReport"
 	// ReasonNoArchivedHead: the daemon reports only archived heads, and has none yet.

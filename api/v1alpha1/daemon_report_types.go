@@ -54,6 +54,8 @@ type Report struct {
 	Phase   Phase  `json:"phase"`
 	Reason  string `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
+	// halt is present in PhaseHalted. A daemon of version 0.5.0 or earlier does not report it.
+	Halt *HaltReport `json:"halt,omitempty"`
 	// configDigest is the digest of the configuration: "sha256:<hex>".
 	ConfigDigest string `json:"configDigest,omitempty"`
 	// specs that the daemon runs.
@@ -121,6 +123,11 @@ type Report struct {
 	Retrying bool `json:"retrying,omitempty"`
 	// problems lists all that does not work now, the worst first.
 	Problems []Problem `json:"problems,omitempty"`
+	// suspected has the codes of the faults that have not lasted long enough to be listed as problems.
+	Suspected []string `json:"suspected,omitempty"`
+	// probing is true until a Live daemon has checked its venue once after its first tick. Until then, it may
+	// not know that it can't sell.
+	Probing bool `json:"probing,omitempty"`
 	// strategyStarting is true while the strategy has yet to answer its first request.
 	StrategyStarting bool `json:"strategyStarting,omitempty"`
 	// strategyWarning describes a failed request, unless the strategy is down. It may quote
@@ -148,6 +155,48 @@ type Report struct {
 
 	// waitingLong is the long that waits for its entry price, or for its try.
 	WaitingLong *WaitingLongReport `json:"waitingLong,omitempty"`
+}
+
+// HaltReport says who has halted a daemon, and what ends the halt.
+type HaltReport struct {
+	By HaltActor `json:"by"`
+	// note is the reason that a user gave with the command halt, if any.
+	Note     string  `json:"note,omitempty"`
+	EndsWith HaltEnd `json:"endsWith,omitempty"`
+}
+
+// HaltActor is who has caused a halt.
+type HaltActor string
+
+// The causes of a halt.
+const (
+	HaltByUser     HaltActor = "User"
+	HaltByOperator HaltActor = "Operator"
+	HaltByDaemon   HaltActor = "Daemon"
+)
+
+// HaltEnd is what ends a halt, once its cause is corrected.
+type HaltEnd string
+
+const (
+	// HaltEndsWithResume means that the user must run the command resume.
+	HaltEndsWithResume HaltEnd = "Resume"
+	// HaltEndsWithOperator means that the operator must withdraw its order, or accept the ledger.
+	HaltEndsWithOperator HaltEnd = "Operator"
+	// HaltEndsWithRetry means that the daemon keeps starting over.
+	HaltEndsWithRetry HaltEnd = "Retry"
+	// HaltEndsWithEdit means that the daemon starts over when a Secret changes, or with a new manifest.
+	HaltEndsWithEdit HaltEnd = "Edit"
+	// HaltEndsWithRestart means that the user must restart the daemon.
+	HaltEndsWithRestart HaltEnd = "Restart"
+)
+
+// HaltedBy returns who has halted the daemon. It returns "" if the report does not say.
+func (r *Report) HaltedBy() HaltActor {
+	if r.Halt == nil {
+		return ""
+	}
+	return r.Halt.By
 }
 
 // ScaleOutReport is the target for a position that is sold in parts.

@@ -14,39 +14,9 @@ const (
 	MaxProblems = 8
 )
 
-// Codes of problems that are neither reason codes nor declared with the conditions.
-const (
-	// ReasonVenueUnavailable: the exchange does not respond, or has closed the market.
-	ReasonVenueUnavailable = "VenueUnavailable"
-	// ReasonVenueSlow: the exchange responds, but takes seconds for a request.
-	ReasonVenueSlow = "VenueSlow"
-	// ReasonMarketNotListed: the venue, the source of the candles or too many price sources lack the market.
-	ReasonMarketNotListed = "MarketNotListed"
-	// ReasonMarketDelisted: the venue no longer lists the market of an open position.
-	ReasonMarketDelisted = "MarketDelisted"
-	// ReasonRestrictedLocation: the exchange does not serve the country of the daemon's IP address.
-	ReasonRestrictedLocation = "RestrictedLocation"
-	// ReasonExitBelowFloor: an exit waits, because the exchange's bid is far below the market.
-	ReasonExitBelowFloor = "ExitBelowFloor"
-	// ReasonExitPending: an exit does not succeed, and no other problem explains that.
-	ReasonExitPending = "ExitPending"
-	// ReasonNodeUnavailable: a chain's node does not serve the agent.
-	ReasonNodeUnavailable = "NodeUnavailable"
-	// ReasonGasTooExpensive: the chain's base fee is above maxGasPriceGwei.
-	ReasonGasTooExpensive = "GasTooExpensive"
-	// ReasonGasBalanceLow: the wallet can't pay the gas of the next swap.
-	ReasonGasBalanceLow = "GasBalanceLow"
-	// ReasonAllowanceTooLow: the router may spend too little of a token for the next swap.
-	ReasonAllowanceTooLow = "AllowanceTooLow"
-	// ReasonSaleWouldRevert: a simulated sale of the position fails at any price.
-	ReasonSaleWouldRevert = "SaleWouldRevert"
-	// ReasonPoolBelowMarket: the pool pays less than any sale of the position accepts.
-	ReasonPoolBelowMarket = "PoolBelowMarket"
-	// ReasonEditHeld: a daemon on a host guards its position with an earlier manifest.
-	ReasonEditHeld = "EditHeld"
-	// ReasonSecretUnusable: a Secret of the venue, a price source or the inbox is missing or invalid.
-	ReasonSecretUnusable = "SecretUnusable"
-)
+// ReasonMarketNotListed is the code of a problem: the venue, the source of the candles or too many price
+// sources lack the market. Package daemon/explain/fault has all codes.
+const ReasonMarketNotListed = "MarketNotListed"
 
 // Problem is one way in which a running daemon does not work. No decision depends on it.
 type Problem struct {

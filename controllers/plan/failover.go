@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
 // This file holds all the rules for a failover. The operator can't know whether a node is dead, or
@@ -39,8 +40,6 @@ const (
 	terminationSlack = 30 * time.Second
 	// haltSuperseded is the reason of a daemon whose ledger has moved to another cluster or host.
 	haltSuperseded = "Superseded"
-	// haltOrdered is the reason of a daemon that waits for the user's or the operator's command.
-	haltOrdered = "HaltOrdered"
 )
 
 // Instance is a StatefulSet, its pod and its claim. Each may be nil.
@@ -105,7 +104,7 @@ func decideFailover(o *Observed, p *Plan) (f Failover) {
 // tookOver reports whether a standby's report, which may be nil, shows that the standby has taken over
 // the ledger. A manual halt counts too, because that state was restored with the ledger.
 func tookOver(r *v1alpha1.Report, p *Plan) bool {
-	return r != nil && (r.Phase == v1alpha1.PhaseRunning || r.Reason == haltOrdered && p.Commands.Halt == "")
+	return r != nil && (r.Phase == v1alpha1.PhaseRunning || r.Reason == string(fault.HaltOrdered) && p.Commands.Halt == "")
 }
 
 // InstanceName returns the name of the agent's StatefulSet and claim.

@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
-	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
 func TestOnlyUnexplainedSilenceGetsAStandby(t *testing.T) {
@@ -74,7 +74,7 @@ func TestOnlyUnexplainedSilenceGetsAStandby(t *testing.T) {
 		"shut down by its node":  {func(s *scene) { ended(s, v1alpha1.PhaseStopped) }, 1},
 		"halted without a Lease": {func(s *scene) { ended(s, v1alpha1.PhaseHalted) }, 0},
 		"halted with the Lease":  {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted }, 1},
-		"moved elsewhere":        {func(s *scene) { s.Report.Reason = string(loop.HaltSuperseded) }, 0},
+		"moved elsewhere":        {func(s *scene) { s.Report.Reason = string(fault.HaltSuperseded) }, 0},
 		"drained":                {unscheduled(20*time.Second, "didn't match PersistentVolume's node affinity"), 1},
 		"waiting for a node":     {unscheduled(139*time.Second, "Insufficient memory"), 0},
 		"no node for too long":   {unscheduled(140*time.Second, "Insufficient memory"), 1},
@@ -142,8 +142,8 @@ func TestLeaseDecidesAboutAStandby(t *testing.T) {
 	newLease := func(o *plan.Observed, _ *plan.Instance) { o.Lease.UID = "next" }
 	overtaken := func(o *plan.Observed, _ *plan.Instance) { o.Instance = 2 }
 	halts := reports(v1alpha1.PhaseHalted)
-	ordered := func(o *plan.Observed, _ *plan.Instance) { o.ReportState.Last.Reason = string(loop.HaltOrdered) }
-	moved := func(o *plan.Observed, _ *plan.Instance) { o.ReportState.Report.Reason = string(loop.HaltSuperseded) }
+	ordered := func(o *plan.Observed, _ *plan.Instance) { o.ReportState.Last.Reason = string(fault.HaltOrdered) }
+	moved := func(o *plan.Observed, _ *plan.Instance) { o.ReportState.Report.Reason = string(fault.HaltSuperseded) }
 	keyInUse := func(o *plan.Observed, _ *plan.Instance) { o.APIKey.User = "another" }
 	noPod := func(_ *plan.Observed, i *plan.Instance) { i.Pod = nil }
 	noClaim := func(_ *plan.Observed, i *plan.Instance) { i.Claim = nil }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
 
@@ -114,7 +115,7 @@ func (o *Observed) track(r *v1alpha1.Report, p v1alpha1.Problem, known []Tracked
 		t.Since.Time = o.problemStart(r.Time().Sub(p.Since.Time))
 	}
 	t.Lasts = o.Now.Sub(t.Since.Time) >= v1alpha1.ProblemGrace
-	if p.Code == v1alpha1.ReasonArchiveFailing && o.ArchiveNeverWorked() {
+	if p.Code == string(fault.ArchiveFailing) && o.ArchiveNeverWorked() {
 		t.NeedsFix = true
 	}
 	return t

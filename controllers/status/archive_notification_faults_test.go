@@ -77,13 +77,13 @@ func TestStallOverAnArchiveOrNotificationsHidesNoOtherWarning(t *testing.T) {
 		}}
 	}
 	for before, want := range map[string]string{
-		"NotNotifying": ", Halted", "ArchiveFailing": ", Halted", "PodFailed": "",
+		"NotNotifying": ", NameTaken", "ArchiveFailing": ", NameTaken", "PodFailed": "",
 	} {
 		was := stalled(before)
 		if want != "" {
 			was.Problems = []v1alpha1.Problem{{Code: before}}
 		}
-		if got := warningReasons(was, stalled("Halted")); got != want {
+		if got := warningReasons(was, stalled("NameTaken")); got != want {
 			t.Errorf("after %s: want %q, got %q", before, want, got)
 		}
 	}

@@ -32,9 +32,11 @@ func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 		"a position": {[]v1alpha1.Block{position}, 0, allowed},
 		"a limit": {[]v1alpha1.Block{preflight, position}, 0,
 			"Running False PreflightFailed: the agent buys nothing until its exchange account has passed the checks " +
-				"for live trading (fee: too low). The daemon repeats the checks automatically"},
+				"for live trading (fee: too low). Correct what the checks have found. " +
+				"The daemon repeats them until they pass"},
 		"a pause": {[]v1alpha1.Block{killSwitch, preflight}, 0,
-			"Paused False KillSwitch: KillSwitch\nnot passed (fee: too low); correct it (PreflightNotPassed)"},
+			"Paused False KillSwitch: the RiskPolicy's kill switch is engaged; only the owner of the RiskPolicy can " +
+				"switch it off (KillSwitch)\nnot passed (fee: too low); correct it (PreflightNotPassed)"},
 		"stale": {nil, time.Minute,
 			"Unknown Unknown StaleReport: the daemon has not reported to the operator for at least 35s, so the " +
 				"agent's state is unknown. It normally reports every 10s"},

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
 // This file shows the daemon's problems, which plan/problem_timers.go has timed. A problem that needs a
@@ -45,15 +47,16 @@ func pendingProblem(v view) (string, string, bool) {
 func firstProblem(v view, matches func(*plan.Tracked) bool) (reason, message string, is bool) {
 	for i := range v.o.Memory.Problems {
 		if t := &v.o.Memory.Problems[i]; matches(t) {
-			return t.Code, "the daemon is running, but " + describe(&t.Problem) + problemHint(v.o, t.Code), true
+			return t.Code, describe(&t.Problem) + problemHint(v.o, t.Code), true
 		}
 	}
 	return "", "", false
 }
 
-// describe returns the daemon's words for a problem, or its code if the report had no room for them.
+// describe returns a problem in the words of the catalog. For a code that the catalog lacks, it returns the
+// daemon's words, or the code if the report had no room for them.
 func describe(p *v1alpha1.Problem) string {
-	return orElse(p.String(), "the agent has the problem "+p.Code)
+	return cmp.Or(fault.Of(p.Code).Message(p.Detail), p.String(), "the agent has the problem "+p.Code)
 }
 
 // problemHint returns a sentence with what only the operator knows about a problem, or "".
@@ -61,7 +64,7 @@ func problemHint(o *plan.Observed, code string) string {
 	switch {
 	case code == v1alpha1.ReasonStrategyDown && desired.HasStrategyPod(o.TauDaemon):
 		return ". See kubectl tau logs " + o.TauDaemon.Name + " --strategy"
-	case code == v1alpha1.ReasonArchiveFailing && o.ArchiveNeverWorked():
+	case code == string(fault.ArchiveFailing) && o.ArchiveNeverWorked():
 		return ". This archive has not worked yet, so check its Secret"
 	}
 	return ""

@@ -85,18 +85,7 @@ func halted(v view) (string, string, bool) {
 	if r == nil || r.Phase != v1alpha1.PhaseHalted {
 		return "", "", false
 	}
-	const halt = "the daemon is halted, so it neither buys nor sells"
-	// The daemon does not know the kubectl command, which can't end a halt that the operator orders.
-	why, manual := strings.CutSuffix(r.Message, "; the command resume ends this manual halt")
-	if manual && v.o.HeadState.Rejected == nil {
-		by := "A user halted it"
-		if why != "ordered by the user" { // the note of a halt without --reason
-			by += ` with the note "` + why + `"`
-		}
-		return v1alpha1.ReasonHalted,
-			fmt.Sprintf("%s. %s. To end the halt, run kubectl tau resume %s", halt, by, v.o.TauDaemon.Name), true
-	}
-	return v1alpha1.ReasonHalted, halt + explainHalt(r, v.o.TauDaemon.Name), true
+	return v1alpha1.ReasonHalted, haltMessage(v.o, r, true), true
 }
 
 // haltCause returns the reason and the message of a halt in parentheses, or "" if it has neither.
@@ -117,9 +106,7 @@ func ledgerRejected(v view) (string, string, bool) {
 	if r == nil {
 		return "", "", false
 	}
-	message := fmt.Sprintf("the operator halts all trading of this agent, because %s. %s",
-		ledgerFault(r.Reason), ledgerRemedy(r.Reason, v.o.TauDaemon.Name))
-	message += detailsFollow + "see status.rejectedHead"
+	message := rejectionMessage(v.o.TauDaemon.Name, r) + detailsFollow + "see status.rejectedHead"
 	if r.Reason == witness.ReasonNewOrigin {
 		message += ". The annotation that accepts this ledger is " + v1alpha1.AnnotationAcceptLedger + "=" + r.Origin
 	}
@@ -181,7 +168,7 @@ func noQuorum(v view) (string, string, bool) {
 }
 
 func quarantineMessage(td *v1alpha1.TauDaemon, r *v1alpha1.Report) string {
-	return quarantineCause(r) + "; " + quarantineEnd(td, r.Quarantine)
+	return quarantineCause(r) + ". " + capitalized(quarantineEnd(td, r.Quarantine))
 }
 
 // quarantineCause returns the daemon's wording, or the code's meaning if the report lacks it.
@@ -199,7 +186,8 @@ func quarantineCause(r *v1alpha1.Report) string {
 
 func quarantineEnd(td *v1alpha1.TauDaemon, q v1alpha1.QuarantineReport) string {
 	if q.Release == v1alpha1.ReleaseManual {
-		return fmt.Sprintf("review the cause, and then run kubectl tau resume %s --incident %s", td.Name, q.Incident)
+		return fmt.Sprintf("%s. Then run kubectl tau resume %s --incident %s",
+			orElse(fault.Of(q.Reason).Remedy, "review the cause"), td.Name, q.Incident)
 	}
-	return "it ends automatically once the fault is over"
+	return fault.Of(v1alpha1.ReasonQuarantined).Remedy
 }

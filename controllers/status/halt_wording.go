@@ -3,13 +3,14 @@ package status
 import (
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/witness"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
+	"github.com/taudaemon/taudaemon/daemon/explain/halt"
 )
 
-// This file holds the plain causes that precede the hashes and offsets in the message of a halt.
+// This file holds the messages about a halt, and about a ledger that the operator has rejected.
 
 // ledgerFaults has a clause to follow "because" for each reason to reject a ledger.
 var ledgerFaults = map[string]string{
@@ -44,43 +45,51 @@ func ledgerRemedy(reason, agent string) string {
 	return "For the next steps, see " + guide
 }
 
-// haltCauses has a sentence for each halt whose message from the daemon needs an introduction.
-var haltCauses = map[string]string{
-	"AnotherAccount":   "Its ledger seems to belong to another exchange account",
-	"ArchiveUnusable":  "It can't restore its ledger, so check the archive and its Secret",
-	"CommitFailed":     "It can't write its ledger, so check the volume",
-	"InvalidConfig":    "A setting or a Secret is wrong",
-	"LedgerLocked":     "Another daemon is using its ledger",
-	"LedgerPoisoned":   "It can't write its ledger, so check the volume",
-	"LedgerUnreadable": "It can't read its ledger",
-	"Superseded":       "A copy of this agent has taken over elsewhere",
-	"VenueFailed":      "It can't use its exchange or wallet, so check spec.venue and the key in its Secret",
-	"VenueUnreachable": "It can't check its orders at the exchange, so check the network and the API key",
+// rejectionMessage returns the consequence, the cause and the remedy of a rejected ledger.
+func rejectionMessage(agent string, r *v1alpha1.RejectedHead) string {
+	return "the operator halts all trading of this agent, because " + ledgerFault(r.Reason) + ". " +
+		ledgerRemedy(r.Reason, agent)
 }
 
-// explainHalt returns the sentences that follow the news of a halt of the named agent.
-func explainHalt(r *v1alpha1.Report, agent string) string {
-	details := detailsFollow + r.Message + " (" + r.Reason + ")"
-	switch code, _, _ := strings.Cut(r.Message, ":"); {
-	case r.Message == "":
-	case r.Reason == witness.ReasonNewOrigin:
-		return ". Its volume holds a different ledger than before. " + ledgerRemedy(r.Reason, agent) + details
-	case r.Reason == "HaltOrdered" && ledgerFaults[code] != "":
-		return ". The operator halted it because " + ledgerFaults[code] +
-			". The halt ends shortly after the operator has accepted the ledger" + details
-	case r.Reason == "LedgerDamaged":
-		return ". Its ledger is damaged or incomplete. To restore it, see docs/kubernetes/recovery.md" + details
-	case haltCauses[r.Reason] != "":
-		return ". " + haltCauses[r.Reason] + haltCause(r)
+// haltMessage describes the halt that r reports, and what ends it. It leaves out a detail with hashes and
+// offsets, unless withHashes is set.
+func haltMessage(o *plan.Observed, r *v1alpha1.Report, withHashes bool) string {
+	name := o.TauDaemon.Name
+	if rejected := o.HeadState.Rejected; rejected != nil { // No command of the user ends this halt.
+		return rejectionMessage(name, rejected)
 	}
-	return haltCause(r)
+	t := halt.Describe(r)
+	remedy := capitalized(t.Remedy)
+	switch {
+	case t.Command != "":
+		remedy += ": kubectl tau " + t.Command + " " + name
+	case r.Reason == string(fault.HaltLedgerNewOrigin):
+		remedy = ledgerRemedy(witness.ReasonNewOrigin, name)
+	}
+	switch {
+	case t.Detail == "", t.HasHashes && !withHashes:
+		return t.Statement() + ". " + remedy
+	case t.HasHashes:
+		return t.Statement() + ". " + remedy + detailsFollow + t.Detail + " (" + r.Reason + ")"
+	}
+	return t.Statement() + haltCause(r) + ". " + remedy
 }
 
-// detailsFollow separates the explanation in a condition from hashes and offsets, which Events omit.
+// haltEvents returns the Event of a halt that has begun with the status next, if any.
+func haltEvents(o *plan.Observed, r *v1alpha1.Report, next *v1alpha1.TauDaemonStatus) []Event {
+	if c := newStall(&o.TauDaemon.Status, next); c == nil || c.Reason != v1alpha1.ReasonHalted {
+		return nil
+	}
+	return []Event{{warning, v1alpha1.ReasonHalted, "Stall", haltMessage(o, r, false)}}
+}
+
+// detailsFollow separates the explanation in a condition from hashes and offsets.
 const detailsFollow = ". Technical details: "
 
-// withoutDetails returns the message of a condition for an Event.
-func withoutDetails(c *metav1.Condition) string {
-	message, _, _ := strings.Cut(c.Message, detailsFollow)
-	return message
+// capitalized makes a clause the start of a sentence.
+func capitalized(clause string) string {
+	if clause == "" {
+		return ""
+	}
+	return strings.ToUpper(clause[:1]) + clause[1:]
 }

@@ -15,16 +15,19 @@ import (
 // This file holds the rules for the pod of spec.strategy.program. They read the pod and not the
 // report, so they don't wait for a tick. They affect neither the daemon nor its rollout.
 
+// noSignals begins each message about the strategy's pod.
+const noSignals = "the agent gets no trading signals, because its strategy's "
+
 // strategyDown: the strategy's pod has failed, can't be created, or has not become ready in time.
 func strategyDown(v view) (string, string, bool) {
 	problem, failed := strategyProblem(v)
-	return v1alpha1.ReasonStrategyDown, "the daemon is running, but its strategy's " + problem, failed
+	return v1alpha1.ReasonStrategyDown, noSignals + problem, failed
 }
 
 // strategyStarting: the strategy's pod is not ready yet.
 func strategyStarting(v view) (string, string, bool) {
 	problem, failed := strategyProblem(v)
-	return v1alpha1.ReasonWaitingForStrategy, "the daemon is running, but its strategy's " + problem,
+	return v1alpha1.ReasonWaitingForStrategy, noSignals + problem,
 		problem != "" && !failed
 }
 

@@ -18,9 +18,9 @@ var reachedLimits = []string{"MaxTotalLoss", "MaxDailyLoss", "MaxTradesPerDay"}
 
 var tradeReasons = []string{v1alpha1.EventBought, v1alpha1.EventSold, v1alpha1.EventBurned, v1alpha1.EventWrittenOff}
 
-// Trading returns the Events for new trades, a request for approval, warnings about the settings, a
-// reached limit and a new quarantine, and notes them in next. The caller stores next before it
-// records the Events, so a restart repeats none.
+// Trading returns the Events for new trades, a halt, a request for approval, warnings about the settings, a
+// reached limit and a new quarantine, and notes them in next. The caller stores next before it records the
+// Events, so a restart repeats none.
 func Trading(o *plan.Observed, next *v1alpha1.TauDaemonStatus) (events []Event) {
 	recorded := &next.RecordedEvents
 	if o.Lease != nil {
@@ -30,13 +30,13 @@ func Trading(o *plan.Observed, next *v1alpha1.TauDaemonStatus) (events []Event) 
 	if r == nil {
 		return events
 	}
+	events = append(events, haltEvents(o, r, next)...)
 	events = append(events, newBuyRequest(o.TauDaemon, r.BuyRequest, recorded)...)
 	events = append(events, newSettingWarnings(r, o.PodDigest(), recorded)...)
 	before := o.TauDaemon.Status.Quarantine
 	if q := next.Quarantine; q != nil && (before == nil || before.Incident != q.Incident) {
 		message := blockNotice(r, "Quarantined", quarantineCause(r))
-		end := quarantineEnd(o.TauDaemon, r.Quarantine)
-		message += " " + strings.ToUpper(end[:1]) + end[1:] + "."
+		message += " " + capitalized(quarantineEnd(o.TauDaemon, r.Quarantine)) + "."
 		events = append(events, Event{warning, "Quarantined", "Quarantine", message})
 	}
 	i := slices.IndexFunc(reachedLimits, r.HasBlock)

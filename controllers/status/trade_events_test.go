@@ -20,7 +20,7 @@ func TestTradingRecordsEachEventOnce(t *testing.T) {
 		sale    = `{"epoch":1,"number":2,"reason":"Sold","message":"B."}`
 		burn    = `{"epoch":2,"number":1,"reason":"Burned","message":"C."}`
 		reached = "Warning LimitReached Not buying, because 3 trades are used."
-		release = " It ends automatically once the fault is over."
+		release = " It buys again by itself once the fault is over."
 	)
 	limit := v1alpha1.Block{Code: "MaxTradesPerDay", Message: "3 trades are used"}
 	quarantine := v1alpha1.Block{Code: "Quarantined", Message: "a spec failed"}
@@ -130,7 +130,7 @@ func TestWarningsAboutTheSettingsHaveOneEventForEachEdit(t *testing.T) {
 		{"the next report", "1", v1alpha1.PhaseRunning, warnings, nil},
 		{"a report without room for them", "1", v1alpha1.PhaseRunning, nil, nil},
 		{"a report with room again", "1", v1alpha1.PhaseRunning, warnings, nil},
-		{"a new pod repeats the earlier daemon's report", "2", v1alpha1.PhaseHalted, warnings, nil},
+		{"a new pod repeats the earlier daemon's report", "2", v1alpha1.PhaseStopped, warnings, nil},
 		{"an edit that keeps the mistake", "2", v1alpha1.PhaseRunning, warnings, event},
 		{"an edit that corrects it", "3", v1alpha1.PhaseRunning, nil, nil},
 		{"the correction is reverted", "2", v1alpha1.PhaseRunning, warnings, event},

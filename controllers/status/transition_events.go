@@ -2,7 +2,6 @@ package status
 
 import (
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -34,7 +33,9 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 	}
 
 	if c := newStall(before, after); c != nil {
-		add(warning, c.Reason, "Stall", withoutDetails(c))
+		if c.Reason != v1alpha1.ReasonHalted { // see haltEvents
+			add(warning, c.Reason, "Stall", c.Message)
+		}
 	} else if after.Rollout.LimitsHeld && !before.Rollout.LimitsHeld {
 		c := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionReady)
 		add(warning, c.Reason, "HoldLimits", c.Message)
@@ -44,7 +45,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		blocks = *c
 	}
 	if c, yes := became(v1alpha1.ConditionLedgerConsistent, metav1.ConditionFalse); yes {
-		add(warning, c.Reason, "Reject", withoutDetails(c))
+		add(warning, c.Reason, "Reject", c.Message)
 	}
 	if was := meta.FindStatusCondition(before.Conditions,
 		v1alpha1.ConditionCanBuy); blocks.Reason == reasonPreflightFailed &&
@@ -91,9 +92,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		add(normal, "Suspended", "Suspend", ready.Message)
 	case v1alpha1.StatePaused:
 		if after.Quarantine == nil { // else the quarantine is the Event
-			cause, _, _ := strings.Cut(blocks.Message, "\n")
-			cause = strings.TrimSuffix(cause, " ("+blocks.Reason+")") // After a command, it reads as an argument.
-			add(warning, "Paused", "Pause", "The agent buys nothing, because "+cause+".")
+			add(warning, "Paused", "Pause", capitalized(ready.Message)+".")
 		}
 	case v1alpha1.StateRunning:
 		add(normal, "Running", "Run", "The agent is running.")

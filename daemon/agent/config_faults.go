@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
@@ -59,11 +60,13 @@ func readSetupToGuard(c *config.Config, cause error) (*Setup, error) {
 	return s, nil
 }
 
-// AnnounceFailedStart notifies the owner that the agent can't start because of err, if its ledger has a
-// position or an open order. However often a supervisor repeats the start, the owner is notified once.
+// AnnounceFailedStart notifies the owner that the agent can't start because of err. An agent without a
+// position does so only if it has run before. However often a supervisor
+// repeats the start, the owner is notified once.
 func AnnounceFailedStart(ctx context.Context, c *config.Config, log logr.Logger, err error) {
 	head, unreadable := replay.Head(c.Paths.LedgerDir) //nolint:contextcheck // a partial replay is of no use
-	if unreadable == nil && head.State.Position.Qty == 0 && head.State.Open == nil {
+	flat := unreadable == nil && head.State.Position.Qty == 0 && head.State.Open == nil
+	if flat && head.State.Tick == 0 {
 		return
 	}
 	n := notify.New(ctx, c, log)
@@ -71,7 +74,7 @@ func AnnounceFailedStart(ctx context.Context, c *config.Config, log logr.Logger,
 	if unreadable == nil && !ledger.Provisional(c.Paths.LedgerDir) {
 		n.Resume(&head.State, false)
 	}
-	n.Stopped(nil, &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: err})
+	n.Stopped(nil, &loop.HaltError{Reason: fault.HaltInvalidConfig, Err: err})
 }
 
 func mayRestore(c *config.Config) bool {
@@ -89,7 +92,7 @@ func (d *daemon) requirePosition(s *core.State) error {
 		return nil
 	}
 	if s.Position.Qty == 0 && s.Open == nil {
-		return &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: d.fault}
+		return &loop.HaltError{Reason: fault.HaltInvalidConfig, Err: d.fault}
 	}
 	d.log.Error(d.fault, "the agent only guards its position, and buys nothing until you correct this error")
 	return nil

@@ -15,6 +15,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -106,19 +107,19 @@ func TestReportHasTheWarningsAboutTheSettings(t *testing.T) {
 
 func TestHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
 	for _, c := range []struct {
-		reason   loop.HaltReason
+		reason   fault.HaltReason
 		quantity string
 		open     bool
 		epoch    int64
 		retried  bool
 	}{
-		{loop.HaltLedgerPoisoned, "2", false, 1, true},
-		{loop.HaltCommitFailed, "0", true, 1, true},
-		{loop.HaltLedgerUnreadable, "", false, 1, true},
-		{loop.HaltLedgerUnreadable, "", false, 0, false},
-		{loop.HaltLedgerPoisoned, "0", false, 1, false},
-		{loop.HaltLedgerDamaged, "2", false, 1, false},
-		{loop.HaltOutcomeMismatch, "2", false, 1, false},
+		{fault.HaltLedgerPoisoned, "2", false, 1, true},
+		{fault.HaltCommitFailed, "0", true, 1, true},
+		{fault.HaltLedgerUnreadable, "", false, 1, true},
+		{fault.HaltLedgerUnreadable, "", false, 0, false},
+		{fault.HaltLedgerPoisoned, "0", false, 1, false},
+		{fault.HaltLedgerDamaged, "2", false, 1, false},
+		{fault.HaltOutcomeMismatch, "2", false, 1, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			d := alone(&daemon{platform: inPod{uid: "pod"}})
@@ -154,7 +155,7 @@ func TestDaemonThatHaltedForItsDiskReopensItsLedgerAndSellsLong(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	failed := &loop.HaltError{Reason: loop.HaltLedgerPoisoned, Err: errors.New("input/output error")}
+	failed := &loop.HaltError{Reason: fault.HaltLedgerPoisoned, Err: errors.New("input/output error")}
 	if err := first.end(t.Context(), l, failed); !errors.Is(err, errRestart) {
 		t.Fatalf("want a restart, got %v", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
@@ -21,13 +22,13 @@ func TestPageOfAPodShowsThatItsConfigurationIsWrong(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- d.end(ctx, nil, &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: errors.New(why)})
+		ended <- d.end(ctx, nil, &loop.HaltError{Reason: fault.HaltInvalidConfig, Err: errors.New(why)})
 	}()
 	defer func() { stop(); <-ended }()
 	waitFor(t, "the halt", func() bool { return d.server.Status().Report != nil })
 
 	for path, expected := range map[string]string{
-		"/": "<!DOCTYPE html>", "/events": `Halted, so it neither buys nor sells","text":"` + why,
+		"/": "<!DOCTYPE html>", "/events": `a setting or a Secret is wrong","text":"` + why,
 	} {
 		response, err := http.Get("http://" + d.server.Addr().String() + path)
 		if err != nil {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
@@ -150,8 +151,8 @@ func (h *holder) expectOnlyAnExit(why string) {
 	}
 	_, _, err := h.run(1, func() {})
 	halt, ok := errors.AsType[*loop.HaltError](err)
-	if !ok || halt.Reason != loop.HaltInvalidConfig || !strings.Contains(err.Error(), why) {
-		h.t.Errorf("without a position: expected %s with %q, found %v", loop.HaltInvalidConfig, why, err)
+	if !ok || halt.Reason != fault.HaltInvalidConfig || !strings.Contains(err.Error(), why) {
+		h.t.Errorf("without a position: expected %s with %q, found %v", fault.HaltInvalidConfig, why, err)
 	}
 }
 

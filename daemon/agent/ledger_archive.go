@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/recovery"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
@@ -120,7 +121,7 @@ func (d *daemon) tryRestore(ctx context.Context, s *recovery.Situation, damage e
 	if errors.Is(err, errArchiveDown) {
 		s.Archive = recovery.Unreachable
 	}
-	if haltReason(err) == loop.HaltLedgerLocked {
+	if haltReason(err) == fault.HaltLedgerLocked {
 		s.Volume = recovery.Locked
 	}
 	return false, err
@@ -134,7 +135,7 @@ func (d *daemon) adoptArchive(ctx context.Context) error {
 		return nil
 	}
 	if _, err := os.Stat(filepath.Join(d.Config.Paths.LedgerDir, overtakenName)); err == nil {
-		return &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: archive.ErrOvertaken}
+		return &loop.HaltError{Reason: fault.HaltLedgerDamaged, Err: archive.ErrOvertaken}
 	}
 	ctx, cancel := context.WithTimeout(ctx, keyChangeTime)
 	defer cancel()
@@ -183,7 +184,7 @@ var errArchiveDown = errors.New("the ledger must be restored, and its archive ca
 // restoreError maps a failed restore to a halt, or to an error on which waitForLedger retries.
 func restoreError(err error) error {
 	switch halt, is := errors.AsType[*loop.HaltError](err); {
-	case is && halt.Reason == loop.HaltSuperseded:
+	case is && halt.Reason == fault.HaltSuperseded:
 		return halt
 	case errors.Is(err, archive.ErrEmpty):
 		err = fmt.Errorf("%w, but this agent has had a ledger: correct the url in the archive's Secret, "+
@@ -191,18 +192,18 @@ func restoreError(err error) error {
 	case errors.As(err, new(*archive.RefusedError)):
 		err = fmt.Errorf("spec.ledger.archive: %w", err)
 	case errors.As(err, new(*ledger.LockedError)):
-		return &loop.HaltError{Reason: loop.HaltLedgerLocked, Err: err}
+		return &loop.HaltError{Reason: fault.HaltLedgerLocked, Err: err}
 	default:
 		return fmt.Errorf("%w: %w", errArchiveDown, err)
 	}
-	return &loop.HaltError{Reason: loop.HaltArchiveUnusable, Err: err}
+	return &loop.HaltError{Reason: fault.HaltArchiveUnusable, Err: err}
 }
 
 func asUnreadable(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &loop.HaltError{Reason: loop.HaltLedgerUnreadable, Err: err}
+	return &loop.HaltError{Reason: fault.HaltLedgerUnreadable, Err: err}
 }
 
 func checkNotSuperseded(dir string) error {
@@ -213,7 +214,7 @@ func checkNotSuperseded(dir string) error {
 }
 
 func supersededHalt(dir string, cause error) error {
-	return &loop.HaltError{Reason: loop.HaltSuperseded, Err: fmt.Errorf("%w, and has the position now. "+
+	return &loop.HaltError{Reason: fault.HaltSuperseded, Err: fmt.Errorf("%w, and has the position now. "+
 		"To take it back, stop that daemon, and delete %s (in a cluster, the volume claim and the pod)", cause, dir)}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/recovery"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
@@ -68,12 +69,12 @@ func (p inPod) loadHistory(ctx context.Context, d *daemon) error {
 
 // readLease parses the annotations. One that can't be read is an error that halts the daemon.
 func readLease(l *coordinationv1.Lease) (k leaseHistory, err error) {
-	unreadable := func(reason loop.HaltReason, annotation string, err error) error {
+	unreadable := func(reason fault.HaltReason, annotation string, err error) error {
 		return &loop.HaltError{Reason: reason, Err: fmt.Errorf("annotation %s of the Lease: %w", annotation, err)}
 	}
 	if text := l.Annotations[v1alpha1.AnnotationReport]; text != "" {
 		if err := json.Unmarshal([]byte(text), &k.report); err != nil {
-			return leaseHistory{}, unreadable(loop.HaltUndecodableReport, v1alpha1.AnnotationReport, err)
+			return leaseHistory{}, unreadable(fault.HaltUndecodableReport, v1alpha1.AnnotationReport, err)
 		}
 	}
 	if k.report.Position.Quantity == "0" && mayHaveBought(l, &k.report) {
@@ -83,12 +84,12 @@ func readLease(l *coordinationv1.Lease) (k leaseHistory, err error) {
 	}
 	k.witnessed, err = lease.WitnessedOn(l)
 	if err != nil {
-		return leaseHistory{}, unreadable(loop.HaltUndecodableWitness, v1alpha1.AnnotationWitnessed, err)
+		return leaseHistory{}, unreadable(fault.HaltUndecodableWitness, v1alpha1.AnnotationWitnessed, err)
 	}
 	var c v1alpha1.Commands
 	if text := l.Annotations[v1alpha1.AnnotationCommands]; text != "" {
 		if err := json.Unmarshal([]byte(text), &c); err != nil {
-			return leaseHistory{}, unreadable(loop.HaltUndecodableCommands, v1alpha1.AnnotationCommands, err)
+			return leaseHistory{}, unreadable(fault.HaltUndecodableCommands, v1alpha1.AnnotationCommands, err)
 		}
 	}
 	k.uid = string(l.UID)
@@ -181,9 +182,9 @@ func (d *daemon) waitForLedger(ctx context.Context) (openedLedger, error) {
 		if !wait {
 			return opened, err
 		}
-		why := loop.HaltArchiveUnusable
-		if haltReason(err) == loop.HaltLedgerLocked {
-			why = loop.HaltLedgerLocked
+		why := fault.HaltArchiveUnusable
+		if haltReason(err) == fault.HaltLedgerLocked {
+			why = fault.HaltLedgerLocked
 			err = fmt.Errorf("another process has the ledger open, and this one starts when it is closed: %w", err)
 		}
 		d.waitingFor(err.Error())
@@ -222,7 +223,7 @@ func (d *daemon) findLedger(ctx context.Context) (opened openedLedger, wait bool
 			return opened, false, restoreError(archive.ErrEmpty)
 		case recovery.HaltForRecovery:
 			err = fmt.Errorf("%w. %s", errors.Unwrap(err), recovery.WayOut(d.Config, d.known.hasHead()))
-			return opened, false, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: err}
+			return opened, false, &loop.HaltError{Reason: fault.HaltLedgerDamaged, Err: err}
 		default:
 			return opened, step == recovery.Wait, err
 		}
@@ -244,9 +245,9 @@ func volumeIn(dir string) recovery.Volume {
 // noteOpening updates s with the result of opening the ledger, and reports whether another step may help.
 func noteOpening(s *recovery.Situation, err error) (again bool) {
 	switch haltReason(err) {
-	case loop.HaltLedgerDamaged:
+	case fault.HaltLedgerDamaged:
 		s.Volume = recovery.Damaged
-	case loop.HaltLedgerLocked:
+	case fault.HaltLedgerLocked:
 		s.Volume = recovery.Locked
 	default:
 		return false
@@ -255,7 +256,7 @@ func noteOpening(s *recovery.Situation, err error) (again bool) {
 }
 
 // haltReason returns the reason of a *loop.HaltError, or "" for any other error.
-func haltReason(err error) loop.HaltReason {
+func haltReason(err error) fault.HaltReason {
 	if halt, ok := errors.AsType[*loop.HaltError](err); ok {
 		return halt.Reason
 	}
@@ -318,11 +319,11 @@ func (d *daemon) openLedger(ctx context.Context, replace bool) (openedLedger, er
 	}
 	known, origin, err := d.known.head()
 	if err != nil {
-		return openedLedger{}, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: err}
+		return openedLedger{}, &loop.HaltError{Reason: fault.HaltLedgerDamaged, Err: err}
 	}
 	key, err := ledger.FolderKey(dir)
 	if err != nil {
-		return openedLedger{}, &loop.HaltError{Reason: loop.HaltLedgerUnreadable, Err: err}
+		return openedLedger{}, &loop.HaltError{Reason: fault.HaltLedgerUnreadable, Err: err}
 	}
 	name, _, _ := strings.Cut(key, "+")
 	accepted := known.Size > 0 && name != origin && name != "" && name == d.known.witnessed.AcceptOrigin
@@ -345,7 +346,7 @@ func (d *daemon) openLedger(ctx context.Context, replace bool) (openedLedger, er
 	if damaged && known.Size > 0 && name != "" && name != origin {
 		result.foreignOrigin = name
 		return result, &loop.HaltError{
-			Reason: loop.HaltLedgerNewOrigin,
+			Reason: fault.HaltLedgerNewOrigin,
 			Err: fmt.Errorf("expected the ledger %s, found %s; if that is intended, "+
 				"such as after a restore, accept it by the annotation %s=%s on the TauDaemon: %w",
 				origin, name, v1alpha1.AnnotationAcceptLedger, name, err),
@@ -358,7 +359,7 @@ func (d *daemon) openLedger(ctx context.Context, replace bool) (openedLedger, er
 	result.recovery = found
 	d.closers.add(ledgerFiles, "the ledger", opened.Close)
 	if accepted && opened.Origin() != name {
-		return result, &loop.HaltError{Reason: loop.HaltLedgerDamaged,
+		return result, &loop.HaltError{Reason: fault.HaltLedgerDamaged,
 			Err: fmt.Errorf("the ledger's origin: expected %s, as in its ledger.pub, found %s", name, opened.Origin())}
 	}
 	return result, nil

@@ -26,6 +26,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/witness"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
@@ -346,7 +347,7 @@ func TestOrderedHaltShowsThePresentHeadAndEndsWithTheOrder(t *testing.T) {
 	d := podDaemon(t, dir, api)
 	l, err := d.start(t.Context())
 	var halt *loop.HaltError
-	if l != nil || !errors.As(err, &halt) || halt.Reason != loop.HaltOrdered {
+	if l != nil || !errors.As(err, &halt) || halt.Reason != fault.HaltOrdered {
 		t.Fatalf("expected the halt that stands, found %v", err)
 	}
 	ended := make(chan error)
@@ -355,7 +356,7 @@ func TestOrderedHaltShowsThePresentHeadAndEndsWithTheOrder(t *testing.T) {
 		time.Sleep(10 * time.Millisecond)
 	}
 	r := api.report(t)
-	if r.Reason != string(loop.HaltOrdered) || !strings.Contains(r.Message, "LedgerNewOrigin") || r.Ledger == nil ||
+	if r.Reason != string(fault.HaltOrdered) || !strings.Contains(r.Message, "LedgerNewOrigin") || r.Ledger == nil ||
 		r.Ledger.Size != head.Size {
 		t.Fatalf("expected the present head and why, found %+v %+v", r, r.Ledger)
 	}
@@ -400,7 +401,7 @@ func TestDaemonWaitsForTheLedgersLock(t *testing.T) {
 	const why = "another process has the ledger open, and this one starts when it is closed"
 	waitFor(t, "the reason in the report", func() bool {
 		r := api.report(t)
-		return r.Reason == string(loop.HaltLedgerLocked) && strings.HasPrefix(r.Message, why)
+		return r.Reason == string(fault.HaltLedgerLocked) && strings.HasPrefix(r.Message, why)
 	})
 	response, err := http.Get("http://" + d.server.Addr().String() + "/readyz")
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/recovery"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
@@ -36,7 +37,7 @@ func needsRestore(c *config.Config) bool {
 // halt.
 func (d *daemon) checkNotMoved(ctx context.Context, a *archive.Archive, known ledger.Head) error {
 	last := d.known.report
-	if !d.known.onLease() || last.Ledger == nil || last.Reason == string(loop.HaltSuperseded) {
+	if !d.known.onLease() || last.Ledger == nil || last.Reason == string(fault.HaltSuperseded) {
 		return nil
 	}
 	moved, err := a.ContinuedElsewhere(ctx, known.Size, d.known.uid)
@@ -54,10 +55,10 @@ func (d *daemon) checkNotMoved(ctx context.Context, a *archive.Archive, known le
 // ordered halt holds for every pod, and the command that ends it reaches only the Lease's holder.
 func (d *daemon) givesWay(err error) bool {
 	halt, ok := errors.AsType[*loop.HaltError](err)
-	if !ok || halt.Reason == loop.HaltOrdered {
+	if !ok || halt.Reason == fault.HaltOrdered {
 		return false
 	}
-	return d.restoring() || halt.Reason == loop.HaltSuperseded || halt.Reason == loop.HaltArchiveUnusable
+	return d.restoring() || halt.Reason == fault.HaltSuperseded || halt.Reason == fault.HaltArchiveUnusable
 }
 
 // errTakeoverLate marks the halt after takeoverTime.
@@ -65,7 +66,7 @@ var errTakeoverLate = errors.New("the restored ledger can't take over yet")
 
 // retryTakeover repeats a step of a takeover until it succeeds, halts or is superseded. In a pod it
 // halts with reason after takeoverTime.
-func (d *daemon) retryTakeover(ctx context.Context, reason loop.HaltReason, awaited string, step func() error) error {
+func (d *daemon) retryTakeover(ctx context.Context, reason fault.HaltReason, awaited string, step func() error) error {
 	for late := after(takeoverTime); ; {
 		err := step()
 		if err == nil || errors.As(err, new(*loop.HaltError)) || errors.Is(err, archive.ErrSuperseded) {
@@ -114,7 +115,7 @@ func (s *Setup) checkAccount(
 			return err
 		}
 	}
-	return &loop.HaltError{Reason: loop.HaltAnotherAccount, Err: fmt.Errorf("the archived ledger was written "+
+	return &loop.HaltError{Reason: fault.HaltAnotherAccount, Err: fmt.Errorf("the archived ledger was written "+
 		"with another API key, and no order of it was found on this account. If this is a new agent, give the "+
 		"archive's url another prefix, and delete %s (in a cluster, the volume claim and the pod). If it "+
 		"continues that ledger, use a key of the ledger's account", s.Config.Paths.LedgerDir)}
@@ -140,7 +141,7 @@ func beginSeries(
 func (d *daemon) awaitArchive(ctx context.Context, v venue.Venue) error {
 	if v != nil && d.restoring() {
 		d.member.Keys.share(d.Config, v)
-		err := d.retryTakeover(ctx, loop.HaltVenueUnreachable, "the venue", func() error {
+		err := d.retryTakeover(ctx, fault.HaltVenueUnreachable, "the venue", func() error {
 			return d.checkAccount(ctx, v, d.replayed.Replayer, d.known.hasHead(), d.leadership)
 		})
 		if err != nil {
@@ -166,7 +167,7 @@ func (d *daemon) claimArchive(ctx context.Context) error {
 	if !d.restoring() {
 		return nil
 	}
-	err := d.retryTakeover(ctx, loop.HaltArchiveUnusable, "the archive to store its boot record", func() error {
+	err := d.retryTakeover(ctx, fault.HaltArchiveUnusable, "the archive to store its boot record", func() error {
 		if d.archive == nil { // it was removed from the spec after the restore
 			return nil
 		}

@@ -78,6 +78,12 @@ func TestLostLedgerOpensWithTheBooksOnTheLease(t *testing.T) {
 	lose()
 	next, err := start(last, v1alpha1.Commands{})
 	opens("from the report", last, next, err)
+	restarted, err := start(next, v1alpha1.Commands{})
+	for _, r := range []v1alpha1.Report{next, restarted} {
+		if err != nil || !strings.Contains(r.Blocked().Message, "paused itself after its ledger was restored") {
+			t.Errorf("want the restore as the pause's cause, got %+v and %v", r.Blocks, err)
+		}
+	}
 	lost := fmt.Sprintf(`"lost":{"origin":%q,"size":%d,"head":%q}`,
 		last.Ledger.Origin, last.Ledger.Size, last.Ledger.Head)
 	var records []byte

@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
@@ -39,7 +40,7 @@ func TestPositionKeepsItsRulesIfTheNewOnesAreInvalid(t *testing.T) {
 	if boots := countRecords(h.dir, `90%`); boots < 2 {
 		t.Errorf("expected the earlier rule in both boot records, found it in %d", boots)
 	}
-	if h.report.Problem(v1alpha1.ReasonEditHeld) == nil {
+	if h.report.Problem(string(fault.EditHeld)) == nil {
 		t.Errorf("expected the problem EditHeld, found %v", h.report.Problems)
 	}
 	h.expectOnlyAnExit("a typo")

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -23,8 +25,8 @@ import (
 var errRestart = errors.New("the daemon must start over")
 
 // retriedLater are the halts whose cause is outside the pod. The daemon starts over after retryDelay.
-var retriedLater = []loop.HaltReason{
-	loop.HaltVenueUnreachable, loop.HaltArchiveUnusable, loop.HaltAnotherAccount,
+var retriedLater = []fault.HaltReason{
+	fault.HaltVenueUnreachable, fault.HaltArchiveUnusable, fault.HaltAnotherAccount,
 }
 
 const retryDelay = time.Minute
@@ -40,9 +42,9 @@ const reopenDelay = 10 * time.Second
 // The retry is a full restart within the process. So the Lease is acquired again, ledger.Open
 // rewrites the records that a failed sync may have left only in the page cache, and startup
 // reconciliation queries the fallback exit before any other order is submitted.
-func retriesHalt(reason loop.HaltReason, r *v1alpha1.Report) bool {
-	disk := []loop.HaltReason{
-		loop.HaltCommitFailed, loop.HaltLedgerPoisoned, loop.HaltLedgerUnreadable, loop.HaltCommandsUnreadable,
+func retriesHalt(reason fault.HaltReason, r *v1alpha1.Report) bool {
+	disk := []fault.HaltReason{
+		fault.HaltCommitFailed, fault.HaltLedgerPoisoned, fault.HaltLedgerUnreadable, fault.HaltCommandsUnreadable,
 	}
 	return slices.Contains(disk, reason) && r.KnownQuantity() != "0" && (r.Position.Quantity != "" || r.Epoch > 0)
 }
@@ -53,16 +55,16 @@ func after(pause time.Duration) func() bool {
 	return func() bool { return time.Since(begun) >= pause }
 }
 
-// haltedManually reports whether a run outside a pod ended with a manual halt. That is a clean
+// exitsCleanly reports whether a run outside a pod ended with a recorded halt. That is a clean
 // exit, as after a signal. In a pod the process keeps running, because it would only be restarted.
-func (d *daemon) haltedManually(err error) bool {
-	return haltReason(err) == loop.HaltOrdered && !d.staysHalted(loop.HaltOrdered)
+func (d *daemon) exitsCleanly(err error) bool {
+	return haltReason(err) == fault.HaltOrdered && !d.staysHalted(fault.HaltOrdered)
 }
 
 // failStart ends a run that could not read its configuration or find its Lease. In a pod the daemon
 // stays halted, and serves the reason. Outside a pod failStart returns the error.
-func (d *daemon) failStart(ctx context.Context, reason loop.HaltReason, err error) error {
-	if c, invalid := d.load(); invalid == nil && reason == loop.HaltInvalidConfig {
+func (d *daemon) failStart(ctx context.Context, reason fault.HaltReason, err error) error {
+	if c, invalid := d.load(); invalid == nil && reason == fault.HaltInvalidConfig {
 		AnnounceFailedStart(ctx, c, d.log, err)
 	}
 	if d.platform.podUID() == "" {
@@ -111,6 +113,7 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	last.Phase = v1alpha1.PhaseStopped
 	last.Reason = ""
 	last.Message = ""
+	last.Halt = nil
 	last.Retrying = false
 	if l != nil {
 		last = d.reporter.Report(l.Status(), v1alpha1.PhaseStopped)
@@ -169,40 +172,47 @@ func (d *daemon) halted(ctx context.Context, l *loop.Loop, halt *loop.HaltError)
 	// The operator may have withdrawn its halt command by now. So only the recorded state shows
 	// whether this halt was manual.
 	manual := l != nil && l.State().Halted != ""
-	ordered := halt.Reason == loop.HaltOrdered && d.leadership != nil && (!manual || d.leadership.Commands().Halt != "")
+	ordered := halt.Reason == fault.HaltOrdered && d.leadership != nil && (!manual || d.leadership.Commands().Halt != "")
 	switch {
 	case l != nil:
 		r = d.reporter.Report(l.Status(), v1alpha1.PhaseHalted)
 	case ordered:
 		r.Ledger = cmp.Or(report.LedgerHead(d.reportedLedger()), r.Ledger)
 	}
-	r.Reason = string(halt.Reason)
-	r.Message = halt.Err.Error()
+	halt.Describe(&r)
+	if errors.Is(halt, fs.ErrPermission) {
+		r.Message += fmt.Sprintf("; the daemon runs with the user ID %d", os.Getuid())
+	}
 	r.Retrying = retriesHalt(halt.Reason, &r) || errors.Is(halt, errTakeoverLate)
 	if r.Retrying {
 		r.Message += fmt.Sprintf("; reopening the ledger every %v", reopenDelay)
 	}
 	h := halted{Report: r, Server: d.server, Log: d.log, Leadership: d.leadership, Ordered: ordered}
-	if l != nil && halt.Reason == loop.HaltOrdered && !ordered {
+	end := v1alpha1.HaltEndsWithRetry
+	switch pod, inCluster := d.platform.(inPod); {
+	case r.Retrying:
+		h.Released = after(reopenDelay)
+	case halt.Reason == fault.HaltPanicked:
+		h.Released = after(panicDelay)
+	case slices.Contains(retriedLater, halt.Reason):
+		h.Released = after(retryDelay)
+	case halt.Reason == fault.HaltInvalidConfig || halt.Reason == fault.HaltVenueFailed:
+		h.Released = secretsChanged(d.load)
+		end = v1alpha1.HaltEndsWithEdit
+	case inCluster && halt.Reason == fault.HaltLedgerNewOrigin:
+		h.Released = func() bool { return pod.accepted(ctx, d.foreignOrigin) }
+		end = v1alpha1.HaltEndsWithOperator
+	case ordered:
+		end = v1alpha1.HaltEndsWithOperator
+	case l != nil && halt.Reason == fault.HaltOrdered:
 		h.Released = d.inbox.Released
 		h.Delivers = l.Delivers
+		end = v1alpha1.HaltEndsWithResume
+	default:
+		end = v1alpha1.HaltEndsWithRestart
 	}
-	if pod, ok := d.platform.(inPod); ok && halt.Reason == loop.HaltLedgerNewOrigin {
-		h.Released = func() bool { return pod.accepted(ctx, d.foreignOrigin) }
-	}
-	if halt.Reason == loop.HaltInvalidConfig || halt.Reason == loop.HaltVenueFailed {
-		h.Released = secretsChanged(d.load)
-	}
-	if slices.Contains(retriedLater, halt.Reason) {
-		h.Released = after(retryDelay)
-	}
-	if halt.Reason == loop.HaltPanicked {
-		h.Released = after(panicDelay)
-	}
-	if r.Retrying {
-		h.Released = after(reopenDelay)
-	}
-	h.Acquire = d.platform.acquireForHalt(d, r)
+	h.Report.Halt.EndsWith = end
+	h.Acquire = d.platform.acquireForHalt(d, h.Report)
 	return h
 }
 

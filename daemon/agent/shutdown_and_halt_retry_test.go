@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -32,7 +33,7 @@ func TestHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 		t.Fatalf("expected a credential that may not be used, found %v", err)
 	}
 	d := alone(&daemon{load: loader(dir), platform: inPod{uid: "pod"}})
-	h := d.halted(t.Context(), nil, &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: err})
+	h := d.halted(t.Context(), nil, &loop.HaltError{Reason: fault.HaltInvalidConfig, Err: err})
 	if h.Released() {
 		t.Error("expected the halt to last while nothing changes")
 	}
@@ -43,7 +44,7 @@ func TestHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 	if _, err := load(dir); err != nil {
 		t.Errorf("expected the daemon to start, found %v", err)
 	}
-	if h := d.halted(t.Context(), nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: err}); h.Released != nil {
+	if h := d.halted(t.Context(), nil, &loop.HaltError{Reason: fault.HaltLedgerDamaged, Err: err}); h.Released != nil {
 		t.Error("expected no Secret to end the halt for a damaged ledger")
 	}
 }
@@ -64,7 +65,7 @@ func TestWrongCredentialShowsBeforeTheWaitForTheLease(t *testing.T) {
 		defer d.ledger.Close()
 	}
 	var halt *loop.HaltError
-	if !errors.As(err, &halt) || halt.Reason != loop.HaltVenueFailed ||
+	if !errors.As(err, &halt) || halt.Reason != fault.HaltVenueFailed ||
 		!strings.Contains(err.Error(), credential.PrivateKey) {
 		t.Errorf("expected a halt that names the private key, found %v", err)
 	}
@@ -116,7 +117,7 @@ func TestHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing.
 		if err := d.platform.loadHistory(t.Context(), d); err != nil {
 			t.Fatal(err)
 		}
-		damaged := &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: errors.New("a bit is another")}
+		damaged := &loop.HaltError{Reason: fault.HaltLedgerDamaged, Err: errors.New("a bit is another")}
 		r := d.halted(t.Context(), nil, damaged).Report
 		if r.Position.Quantity != want {
 			t.Errorf("after the report %s: expected the position %q, found %q", before, want, r.Position.Quantity)
@@ -127,7 +128,7 @@ func TestHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing.
 func TestFirstBootRetriesAnUnreachableVenue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := alone(&daemon{platform: inPod{uid: "pod"}})
-		h := d.halted(t.Context(), nil, &loop.HaltError{Reason: loop.HaltVenueUnreachable, Err: errors.New("away")})
+		h := d.halted(t.Context(), nil, &loop.HaltError{Reason: fault.HaltVenueUnreachable, Err: errors.New("away")})
 		if h.Released() {
 			t.Error("expected a pause before the next try, found none")
 		}
@@ -155,7 +156,7 @@ func TestManualHaltInAPod(t *testing.T) {
 	d := podDaemon(t, dir, api)
 	l, err := d.start(t.Context())
 	var ordered *loop.HaltError
-	if !errors.As(err, &ordered) || ordered.Reason != loop.HaltOrdered {
+	if !errors.As(err, &ordered) || ordered.Reason != fault.HaltOrdered {
 		t.Fatalf("expected the halt that was ordered before the start, found %v", err)
 	}
 	if a, err := halt.Wait(t.Context()); err != nil || !a.Done {
@@ -168,9 +169,12 @@ func TestManualHaltInAPod(t *testing.T) {
 		time.Sleep(10 * time.Millisecond)
 	}
 	r := api.report(t)
-	if r.Reason != string(loop.HaltOrdered) || !strings.Contains(r.Message, "maintenance") || r.Ledger == nil ||
+	if r.Reason != string(fault.HaltOrdered) || !strings.Contains(r.Message, "maintenance") || r.Ledger == nil ||
 		r.Ledger.Head != head.Head || r.Tick == 0 {
 		t.Fatalf("expected why, and the head and the tick as they are, found %+v %+v", r, r.Ledger)
+	}
+	if want := (v1alpha1.HaltReport{By: "User", Note: "maintenance", EndsWith: "Resume"}); *r.Halt != want {
+		t.Errorf("expected %+v, found %+v", want, r.Halt)
 	}
 	release := order(command.Request{Control: controlcmd.Resume})
 	if err := <-ended; !errors.Is(err, errRestart) {

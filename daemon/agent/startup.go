@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -162,11 +163,11 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 	var err error
 	d.platform, err = findPlatform(o)
 	if err != nil {
-		return d.failStart(ctx, loop.HaltNoLease, err)
+		return d.failStart(ctx, fault.HaltNoLease, err)
 	}
 	d.Setup, err = d.configure()
 	if err != nil {
-		return d.failStart(ctx, loop.HaltInvalidConfig, err)
+		return d.failStart(ctx, fault.HaltInvalidConfig, err)
 	}
 	if err := d.platform.occupy(d, o.Manifest); err != nil {
 		return err
@@ -202,9 +203,9 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 		err = l.Run(running)
 	}
 	err = d.endArchive(ctx, d.refuseSources(err))
-	if started && d.haltedManually(err) {
+	if started && d.exitsCleanly(err) {
 		d.notifier.Stopped(l, err)
-		d.log.Info("exiting after a manual halt", "why", err.Error(), "detail", logging.Sentence(
+		d.log.Info("exiting after a halt", "why", err.Error(), "detail", logging.Sentence(
 			"The agent shuts down because of the halt. To trade again, run taud resume, then restart taud run."))
 		return d.end(ctx, l, nil)
 	}
@@ -265,7 +266,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	d.archive = d.startArchive(ctx)
 	d.inbox, err = requests.Open(d.Config.Paths.StateDir)
 	if err != nil {
-		return nil, &loop.HaltError{Reason: loop.HaltCommandsUnreadable, Err: err}
+		return nil, &loop.HaltError{Reason: fault.HaltCommandsUnreadable, Err: err}
 	}
 	d.replayed, err = d.replayLedger() //nolint:contextcheck // a partial replay is of no use
 	if err != nil {
@@ -295,7 +296,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	// minutes. The loop creates it again afterwards, with the credentials and the time as of then.
 	live, err := newLiveVenue(active.config, d.host.clock())
 	if err != nil {
-		return nil, &loop.HaltError{Reason: loop.HaltVenueFailed, Err: err}
+		return nil, &loop.HaltError{Reason: fault.HaltVenueFailed, Err: err}
 	}
 	d.leadership, err = d.platform.acquire(ctx, d)
 	if err != nil {
@@ -305,7 +306,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	// that replaces that one needs its first records, because only a head that is accepted ends the halt.
 	replaces := recovered.Boot == nil && d.known.lostLedger(d.ledger.Origin()).Size > 0
 	if why := d.leadership.Commands().Halt; why != "" && !replaces {
-		return nil, &loop.HaltError{Reason: loop.HaltOrdered, Err: errors.New(why)}
+		return nil, &loop.HaltError{Reason: fault.HaltOrdered, Err: errors.New(why)}
 	}
 	if err := d.awaitArchive(ctx, live); err != nil {
 		return nil, err
@@ -320,7 +321,7 @@ func (d *daemon) startEngines(active settings) (*engine.Set, error) {
 	log := slog.New(logr.ToSlogHandler(d.log.WithName("tau")))
 	engines, err := engine.Start(active.config, active.specs, &d.replayed.State, runDir(active.config), log)
 	if err != nil {
-		return nil, &loop.HaltError{Reason: loop.HaltEngineState, Err: err}
+		return nil, &loop.HaltError{Reason: fault.HaltEngineState, Err: err}
 	}
 	d.closers.add(specEngines, "the engines", engines.Close)
 	return engines, nil
@@ -488,14 +489,14 @@ func diskThresholds(c *config.Config) (o ledger.SpaceOptions) {
 }
 
 // ledgerReason returns the reason of a halt after an error of the ledger.
-func ledgerReason(err error) loop.HaltReason {
+func ledgerReason(err error) fault.HaltReason {
 	switch {
 	case errors.As(err, new(*ledger.CorruptionError)):
-		return loop.HaltLedgerDamaged
+		return fault.HaltLedgerDamaged
 	case errors.As(err, new(*ledger.LockedError)):
-		return loop.HaltLedgerLocked
+		return fault.HaltLedgerLocked
 	case errors.As(err, new(*replay.DivergedError)):
-		return loop.HaltReplayDiverged
+		return fault.HaltReplayDiverged
 	}
-	return loop.HaltLedgerUnreadable
+	return fault.HaltLedgerUnreadable
 }

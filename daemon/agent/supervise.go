@@ -9,6 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -82,9 +83,9 @@ func (m *Member) Status() report.Status {
 }
 
 // staysHalted reports whether the process keeps running while the agent is halted for a reason.
-func (d *daemon) staysHalted(reason loop.HaltReason) bool {
+func (d *daemon) staysHalted(reason fault.HaltReason) bool {
 	hasSiblings := len(d.member.Process) > 1
-	return d.platform.podUID() != "" || hasSiblings || reason == loop.HaltPanicked
+	return d.platform.podUID() != "" || hasSiblings || reason == fault.HaltPanicked
 }
 
 // supervise calls run for a Member. It turns a failure into a halt, unless the failure must end the
@@ -94,9 +95,9 @@ func (d *daemon) supervise(ctx context.Context, o *Options) error {
 	if err == nil || errors.Is(err, errRestart) || ctx.Err() != nil {
 		return err
 	}
-	halt := &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: err}
+	halt := &loop.HaltError{Reason: fault.HaltInvalidConfig, Err: err}
 	if errors.As(err, new(*task.PanicError)) {
-		halt.Reason = loop.HaltPanicked
+		halt.Reason = fault.HaltPanicked
 	}
 	if !d.staysHalted(halt.Reason) {
 		return err

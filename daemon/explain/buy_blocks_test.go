@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
 func TestEveryCodeThatBlocksBuysHasARemedy(t *testing.T) {
@@ -23,11 +24,11 @@ func TestEveryCodeThatBlocksBuysHasARemedy(t *testing.T) {
 	_, group, _ := strings.Cut(string(source), "// These codes say why the agent does not buy")
 	group, _, _ = strings.Cut(group, "\n)")
 	codes := regexp.MustCompile(`Code = "(\w+)"`).FindAllStringSubmatch(group, -1)
-	if len(codes) != len(remedies) {
-		t.Errorf("expected a remedy for each of %d codes, found %d", len(codes), len(remedies))
+	if len(codes) < 40 {
+		t.Errorf("expected at least 40 codes, found %d", len(codes))
 	}
 	for _, code := range codes {
-		if remedies[reason.Code(code[1])].text == "" {
+		if fault.Of(code[1]).Remedy == "" {
 			t.Errorf("%s: expected a remedy, found none", code[1])
 		}
 	}
@@ -53,7 +54,7 @@ func TestBlocksListsEverythingThatBlocksBuys(t *testing.T) {
 		"0 no source has a fresh price | a failed: refused; b failed: timeout",
 		"0 it is closed until 9:00",
 		"0 the specs are not proven",
-		"0 the Tau binary is not running | exit 1",
+		"0 the Tau binary does not work | exit 1",
 		"0 the market is not open | cancel_only",
 		"1 the cooldown after the last sale has 2 ticks left",
 	}

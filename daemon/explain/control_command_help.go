@@ -32,7 +32,8 @@ var ControlCommands = []ControlHelp{
 		Long: "Neither buy nor sell, even after a restart, until you run resume, pause or flatten.\n" +
 			"Orders that are already under way are settled. The position is KEPT, and the daemon no longer\n" +
 			"checks its stops. Only a stop order at the exchange, if there is one, can still sell it.",
-		Flag: "reason", Default: "ordered by the user", Usage: "the reason, for the ledger and the status; one line",
+		Flag: "reason", Default: controlcmd.NoReason,
+		Usage: "the reason, for the ledger and the status; one line",
 	},
 	{
 		Control: controlcmd.Resume,

@@ -186,7 +186,7 @@ func (v *values) reason(c reason.Code) string {
 	if message, ok := reasons[c]; ok {
 		return v.fill(message)
 	}
-	return string(c)
+	return cmp.Or(fault.Of(c).Cause, string(c))
 }
 
 // blocked returns, as a clause, why code c blocks a buy. Some codes get more detail here than as
@@ -198,7 +198,7 @@ func (v *values) blocked(c reason.Code) string {
 	case c == reason.StalePrices:
 		return "too few sources agree on a fresh price"
 	case c == reason.FailureEcho:
-		return "the agent waits briefly after a recent fault"
+		return fault.Of(c).Cause
 	case c == reason.ReduceOnly && v.obs != nil && blockDetail(v.obs, c) != "": // not the operator's order
 		return "the agent may only sell for now"
 	case c == reason.OwnerRule && len(v.rules) > 0:

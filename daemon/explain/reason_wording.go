@@ -5,43 +5,21 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
-// reasons holds the message of every reason code. A message is shown with the code's arguments in
-// place of each {name}: see values.lookup. It is a clause, or a label: see exits.
+// reasons holds the message of every reason code, unless that is the cause in the catalog of package
+// fault. A message is shown with the code's arguments in place of each {name}: see values.lookup. It
+// is a clause, or a label: see exits.
 var reasons = map[reason.Code]string{
-	reason.PositionOpen:        "a position is held",
 	reason.OrderUnresolved:     "an earlier order is unresolved",
 	reason.Quarantined:         "{quarantine}",
 	reason.StalePrices:         "stale prices",
-	reason.AnomalyDetected:     "an anomaly was detected at this tick",
 	reason.FailureEcho:         "failure echo",
 	reason.OutsideTradingHours: "it is {hours}",
 	reason.Flatten:             "flatten",
-	reason.LeaseAtRisk:         "the daemon is late in renewing its Lease, the Kubernetes lock that lets it trade",
 	reason.Reconciling:         "the agent is checking the exchange for unrecorded orders ({orders})",
 	reason.Cooldown:            "the cooldown after the last sale has {cooldown} left",
 	reason.RiskLimit:           "{risk}",
-	reason.ReduceOnly:          "a change to the agent is not in force yet",
-	reason.EditWaits:           "an edit waits for this trade to end",
 	reason.SellNotPermitted:    "the exchange rejected a test sell, so a real one would fail too",
-	reason.NotArchived:         "the archive can't be written",
-	reason.SpecsNotProven:      "the specs are not proven",
-	reason.EngineUnavailable:   "the Tau binary is not running",
-	reason.PreflightNotPassed:  "the account checks have not passed yet",
-	reason.KillSwitch:          "the RiskPolicy's kill switch is engaged",
-	reason.Paused:              "the agent is paused",
-	reason.OrderUnrecorded:     "the exchange has a TauDaemon order that this agent had not recorded",
-	reason.AnotherAccount:      "the API key belongs to another account than the position",
-	reason.PolicyViolated:      "the agent's settings violate the RiskPolicy",
-	reason.PolicyRequired:      "a RiskPolicy is required, and the namespace has none",
-	reason.PolicyUnreadable:    "the RiskPolicy can't be read",
-	reason.NotWanted:           "the strategy did not ask for a buy",
-	reason.AwaitingApproval:    "the buy waits for approval",
-	reason.MaxTradesPerDay:     "the daily number of trades (risk.maxTradesPerDay) is used up until 00:00 UTC",
 	reason.OwnerRule:           "a rule of the owner",
-	reason.PriceTooSmall:       "the price is too small for 9 decimals to keep an order within the slippage limit",
-	reason.SpreadTooWide:       "the spread alone would breach the stop or the drawdown limit",
-	reason.Warning:             "a warning blocks this tick's buy",
-	reason.LevelReached:        "the price is already beyond the strategy's stop or target",
 	reason.StopTooWide: "the exchange accepts a stop order at most {widest stop} below the price, and " +
 		"{stop limit} puts it lower",
 	reason.StopTooSmall:        "the exchange stop that {stop limit} sets would be below the exchange's minimum order",
@@ -50,15 +28,9 @@ var reasons = map[reason.Code]string{
 	reason.InsufficientCapital: "the agent's equity of {equity} can't pay for a buy",
 	reason.BelowMinimum:        "a buy of {size} is below the exchange's minimum{minimum}",
 	reason.InsufficientFunds:   "the account's balance of {balance} can't pay for a buy",
-	reason.BurnPending:         "a burn is pending",
-	reason.NonceSet:            "its last order has only just ended",
-	reason.BuyAndSell:          "the same tick also sells",
-	reason.OrderTooLarge:       "the order exceeds the position limit",
 
 	reason.MaxHoldingTime:  "held too long",
 	reason.MaxPositionSize: "position too large",
-	reason.MaxDailyLoss:    "the daily loss limit has too little left for a buy",
-	reason.MaxTotalLoss:    "the total loss limit is reached",
 	reason.NoEquity:        "equity is 0 or less",
 	reason.MaxDrawdown:     "drawdown limit",
 	reason.StopLoss:        "stop-loss",

@@ -21,6 +21,17 @@ func Sentences(clauses ...string) string {
 	return strings.Join(all, " ")
 }
 
+// Sequence returns a remedy of two steps. The first may be empty.
+func Sequence(first, then string) string {
+	if first == "" {
+		return then
+	}
+	return first + ". Then " + then
+}
+
+// Line returns a clause as a sentence without its full stop, as a headline needs it.
+func Line(clause string) string { return strings.TrimSuffix(Sentences(clause), ".") }
+
 // isWord reports whether s is an ordinary lowercase word, and not a command or a field name.
 func isWord(s string) bool {
 	s = strings.TrimRight(s, ".,:;")

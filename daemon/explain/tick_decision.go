@@ -8,6 +8,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -345,7 +346,7 @@ func Refusal(t *core.Tick) string { return Units{}.Refusal(t) }
 func (u Units) Refusal(t *core.Tick) string {
 	code := RefusalCode(t)
 	wanted := WantsBuy(t) || code == reason.StaleCandle
-	if t.Act != nil || t.Position > 0 || !wanted || remedies[code].kind == Trade {
+	if t.Act != nil || t.Position > 0 || !wanted || fault.Of(code).Block == fault.Trade {
 		return ""
 	}
 	return u.InTick(code, t)

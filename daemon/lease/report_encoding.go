@@ -166,7 +166,7 @@ func shortened(r v1alpha1.Report) v1alpha1.Report {
 		texts = append(texts, &r.BuyRequest.Reason)
 	}
 	for _, text := range texts {
-		*text = clip.At(*text, textWithBooks)
+		*text = clip.Sentences(*text, textWithBooks+len(clip.Ellipsis))
 	}
 	return r
 }

@@ -165,8 +165,8 @@ func has(t core.Tick, c core.Code) bool {
 	return slices.ContainsFunc(t.Anomalies, func(a core.Anomaly) bool { return a.Code == c })
 }
 
-// fault says how to cause an anomaly: what is done to a lab before a tick.
-type fault struct {
+// injection says how to cause an anomaly: what is done to a lab before a tick.
+type injection struct {
 	name   string
 	code   core.Code
 	inject func(*lab)
@@ -182,7 +182,7 @@ type fault struct {
 var impatient = []string{"oracle: {maxAge: 500ms}"}
 
 // faults happen at a tick.
-var faults = []fault{
+var faults = []injection{
 	{
 		name:   "no price",
 		code:   core.OracleStale,
@@ -231,7 +231,7 @@ var faults = []fault{
 }
 
 // warnings are faults that are no anomalies.
-var warnings = []fault{
+var warnings = []injection{
 	{name: "a move beyond the limit", code: core.PriceMove, inject: func(l *lab) { l.Price = agenttest.At("104") },
 		edit: []string{"oracle: {maxMoveBps: 300}"}},
 	{name: "the venue's clock", code: core.ClockSkew, edit: []string{"oracle: {maxSkew: 2s}"}, inject: func(l *lab) {
@@ -249,7 +249,7 @@ var warnings = []fault{
 }
 
 // orderFaults happen to the buy at the third tick.
-var orderFaults = []fault{
+var orderFaults = []injection{
 	{
 		name:   "refused",
 		code:   core.OrderRejected,

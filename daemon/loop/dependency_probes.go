@@ -36,6 +36,8 @@ type Dependencies struct {
 	NoQuorum string
 	// DiskFull is why the ledger's disk has too little room for a buy, or "".
 	DiskFull string
+	// Probed is set once the first probe has run. The first test sell of a holder comes before it.
+	Probed bool
 }
 
 // Dependencies returns the result of the latest requests, ticks and probes. Call it on the loop's
@@ -52,6 +54,7 @@ func (s Status) Dependencies() (d Dependencies) {
 	d.AnotherAccount = l.Executor.AnotherAccount()
 	d.NoQuorum = l.prices.noQuorum
 	d.DiskFull = l.maintenance.DiskFull()
+	d.Probed = l.due.probed
 	return d
 }
 

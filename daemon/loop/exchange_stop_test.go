@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -514,8 +515,10 @@ func TestSellThatCannotBeBookedHaltsUntilItIsResumed(t *testing.T) {
 					g.Idle(20 * time.Second) // the list is read once a late order would be in it
 					err = g.TryTick(1)
 				}
-				g.expect(haltReason(err) == loop.HaltOrdered && strings.Contains(err.Error(), "which the ledger lacks"),
+				g.expect(haltReason(err) == fault.HaltOrdered && strings.Contains(err.Error(), "which the ledger lacks"),
 					"a halt")
+				want := v1alpha1.HaltReport{By: v1alpha1.HaltByDaemon, EndsWith: v1alpha1.HaltEndsWithResume}
+				g.expect(haltReport(err) == want, "no blame on a user")
 				g.Crash()
 			}
 			g.expect(g.Held() == 0 && len(g.Sent) == 3, "no further order")
@@ -543,7 +546,7 @@ func TestRestoredLedgerThatHasEveryOrderTradesOn(t *testing.T) {
 	g.expect(g.Resolved() && g.Protected(), "the same stop")
 }
 
-func haltReason(err error) loop.HaltReason {
+func haltReason(err error) fault.HaltReason {
 	if halt, ok := errors.AsType[*loop.HaltError](err); ok {
 		return halt.Reason
 	}

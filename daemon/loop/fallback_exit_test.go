@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -263,7 +264,7 @@ func TestBalanceThatHangsDoesNotCostTheFallbackExit(t *testing.T) {
 	r.Loop.Clock.Within = nil
 	synctest.Test(t, func(t *testing.T) {
 		err := r.Loop.ExitIfLedgerFailed(&loop.HaltError{
-			Reason: loop.HaltCommitFailed,
+			Reason: fault.HaltCommitFailed,
 			Err:    errors.New("the disk failed"),
 		})
 		if held := r.Market.Held(); held != 0 {

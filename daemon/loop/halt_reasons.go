@@ -5,72 +5,19 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
-)
-
-// HaltReason is a machine-readable code for why the daemon is halted. It appears in reports.
-type HaltReason string
-
-// These are the reasons for which a daemon halts.
-const (
-	// HaltOrdered means that the operator or the user ordered the halt.
-	HaltOrdered HaltReason = "HaltOrdered"
-
-	// The pod's environment or configuration is invalid.
-	HaltNoLease       HaltReason = "NoLease"
-	HaltInvalidConfig HaltReason = "InvalidConfig"
-
-	// An annotation on the Lease cannot be decoded.
-	HaltUndecodableReport   HaltReason = "UndecodableReport"
-	HaltUndecodableWitness  HaltReason = "UndecodableWitness"
-	HaltUndecodableCommands HaltReason = "UndecodableCommands"
-
-	// The ledger can't be opened.
-	HaltLedgerUnreadable HaltReason = "LedgerUnreadable"
-	HaltLedgerDamaged    HaltReason = "LedgerDamaged"
-	HaltLedgerLocked     HaltReason = "LedgerLocked"
-	HaltReplayDiverged   HaltReason = "ReplayDiverged"
-	// HaltLedgerNewOrigin: the folder contains a different ledger, such as a restored one, that
-	// lacks known records. The halt ends when the user accepts that ledger.
-	HaltLedgerNewOrigin HaltReason = "LedgerNewOrigin"
-	// HaltArchiveUnusable: the folder must be restored, and the archive can't be read or is refused.
-	HaltArchiveUnusable HaltReason = "ArchiveUnusable"
-	// HaltSuperseded: another daemon has continued the ledger's archive.
-	HaltSuperseded HaltReason = "Superseded"
-	// HaltAnotherMarket: the ledger's market differs from the configured one.
-	HaltAnotherMarket HaltReason = "AnotherMarket"
-	// HaltAnotherAccount: nothing shows that a restored ledger belongs to the API key's account.
-	HaltAnotherAccount HaltReason = "AnotherAccount"
-	// HaltAnotherSecret: the ledger's position or open order is on the account of another Secret.
-	HaltAnotherSecret HaltReason = "AnotherSecret"
-
-	// The folder of manual requests cannot be read.
-	HaltCommandsUnreadable HaltReason = "CommandsUnreadable"
-
-	// The engines cannot restore the specs' saved state.
-	HaltEngineState HaltReason = "EngineState"
-
-	// The venue cannot be set up, or is unreachable after a restore.
-	HaltVenueFailed      HaltReason = "VenueFailed"
-	HaltVenueUnreachable HaltReason = "VenueUnreachable"
-
-	// A record could not be written.
-	HaltCommitFailed   HaltReason = "CommitFailed"
-	HaltLedgerPoisoned HaltReason = "LedgerPoisoned"
-	// HaltOutcomeMismatch: the venue's report is inconsistent with the order in the ledger.
-	HaltOutcomeMismatch HaltReason = "OutcomeMismatch"
-
-	// HaltPanicked: a bug has ended the run of an agent that shares its process.
-	HaltPanicked HaltReason = "Panicked"
 )
 
 // HaltError means that the daemon must not tick. Err describes what was expected and what was
 // found.
 type HaltError struct {
-	Reason HaltReason
+	Reason fault.HaltReason
 	Err    error
 }
 
@@ -80,10 +27,52 @@ func (e *HaltError) Error() string { return string(e.Reason) + ": " + e.Err.Erro
 // Unwrap returns the cause.
 func (e *HaltError) Unwrap() error { return e.Err }
 
+// recordedHalt is the cause of a halt that the ledger records, and that only the command resume ends.
+type recordedHalt struct {
+	why    string
+	byUser bool
+}
+
+func (h *recordedHalt) Error() string {
+	if h.byUser {
+		return h.why + "; the command resume ends this manual halt"
+	}
+	return h.why + ". Then the command resume ends this halt"
+}
+
+// haltOf returns the error for the halt with the reason why, which s records or will record.
+func haltOf(s *core.State, why string) error {
+	byDaemon := s.Halted == why && !s.Latch.ManualHalt
+	return &HaltError{fault.HaltOrdered, &recordedHalt{why: why, byUser: !byDaemon}}
+}
+
+// Describe sets the reason, the message and the halt of r. It leaves Halt.EndsWith empty unless the halt was
+// ordered.
+func (e *HaltError) Describe(r *v1alpha1.Report) {
+	r.Reason = string(e.Reason)
+	r.Message = e.Err.Error()
+	r.Halt = &v1alpha1.HaltReport{By: v1alpha1.HaltByDaemon}
+	recorded, isRecorded := errors.AsType[*recordedHalt](e.Err)
+	switch {
+	case isRecorded:
+		r.Message = recorded.why
+		r.Halt.EndsWith = v1alpha1.HaltEndsWithResume
+		if recorded.byUser {
+			r.Halt.By = v1alpha1.HaltByUser
+		}
+		if recorded.byUser && recorded.why != controlcmd.NoReason {
+			r.Halt.Note = recorded.why
+		}
+	case e.Reason == fault.HaltOrdered:
+		r.Halt.By = v1alpha1.HaltByOperator
+		r.Halt.EndsWith = v1alpha1.HaltEndsWithOperator
+	}
+}
+
 // asHalt converts the Executor's own error to a *HaltError. A failed commit is one already.
 func asHalt(err error) error {
 	if inconsistent, ok := errors.AsType[*execution.InconsistentError](err); ok {
-		return &HaltError{HaltOutcomeMismatch, inconsistent}
+		return &HaltError{fault.HaltOutcomeMismatch, inconsistent}
 	}
 	return err
 }
@@ -92,7 +81,7 @@ func asHalt(err error) error {
 // to the returned error for the halt report. The next process reconciles the exit with the venue.
 func (l *Loop) exitIfLedgerFailed(err error) error {
 	halt, ok := errors.AsType[*HaltError](err)
-	if !ok || halt.Reason != HaltCommitFailed && halt.Reason != HaltLedgerPoisoned {
+	if !ok || halt.Reason != fault.HaltCommitFailed && halt.Reason != fault.HaltLedgerPoisoned {
 		return err
 	}
 	result := l.Executor.ExitWithoutLedger(l.control.Halt() != "" || l.Leadership.Commands().Halt != "")
@@ -108,7 +97,7 @@ func (l *Loop) exitIfLedgerFailed(err error) error {
 func CheckLedger(c *config.Config, last *core.Boot, s *core.State) error {
 	err := cmp.Or(checkMarket(c.Venue.Market(), last), checkSecret(c, last, s))
 	if why := command.HaltAfterQueue(c.Paths.StateDir, s.Halted); err == nil && why != "" {
-		return manualHaltError(why)
+		return haltOf(s, why)
 	}
 	return err
 }
@@ -117,7 +106,7 @@ func checkMarket(market string, last *core.Boot) error {
 	if last == nil || last.Market == market {
 		return nil
 	}
-	return &HaltError{HaltAnotherMarket, fmt.Errorf(
+	return &HaltError{fault.HaltAnotherMarket, fmt.Errorf(
 		"the ledger's trades are at %s, and the configuration names %s; set the venue back, "+
 			"or give the agent another name",
 		cmp.Or(last.Market, "the paper venue"), cmp.Or(market, "the paper venue"))}
@@ -130,7 +119,7 @@ func checkSecret(c *config.Config, last *core.Boot, s *core.State) error {
 	if last == nil || last.Secret == "" || last.Secret == secret || s.Position.Qty == 0 && s.Open == nil {
 		return nil
 	}
-	return &HaltError{HaltAnotherSecret, fmt.Errorf("spec.venue.%s.secretRef.name: expected %s, "+
+	return &HaltError{fault.HaltAnotherSecret, fmt.Errorf("spec.venue.%s.secretRef.name: expected %s, "+
 		"whose account has the ledger's position or open order, found %s; set it back until the agent is flat. "+
 		"To replace a key, put the new key into the old Secret",
 		c.Venue.Kind, last.Secret, secret)}

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
@@ -27,5 +28,5 @@ func logText(r *agenttest.Agent) string {
 // ledgerFailed reports whether err is a failed ledger write.
 func ledgerFailed(err error) bool {
 	halt, ok := errors.AsType[*loop.HaltError](err)
-	return ok && (halt.Reason == loop.HaltCommitFailed || halt.Reason == loop.HaltLedgerPoisoned)
+	return ok && (halt.Reason == fault.HaltCommitFailed || halt.Reason == fault.HaltLedgerPoisoned)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -61,9 +62,23 @@ func unanswered(r *agenttest.Agent, g *command.Submitted) {
 func haltOrderedBy(t *testing.T, err error, why string) {
 	t.Helper()
 	var halt *loop.HaltError
-	if !errors.As(err, &halt) || halt.Reason != loop.HaltOrdered || !strings.Contains(err.Error(), why) {
+	if !errors.As(err, &halt) || halt.Reason != fault.HaltOrdered || !strings.Contains(err.Error(), why) {
 		t.Fatalf("expected a halt for %q, found %v", why, err)
 	}
+	if got := haltReport(err); got.By != v1alpha1.HaltByUser || got.Note == "" {
+		t.Errorf("expected a user's halt with its note, found %+v", got)
+	}
+}
+
+// haltReport returns what a report says of the halt err, or zero for any other error.
+func haltReport(err error) v1alpha1.HaltReport {
+	halt, ok := errors.AsType[*loop.HaltError](err)
+	if !ok {
+		return v1alpha1.HaltReport{}
+	}
+	var r v1alpha1.Report
+	halt.Describe(&r)
+	return *r.Halt
 }
 
 // TestManualHaltEndsTheTickingInOrderAndSurvivesRestarts, until the user releases it.

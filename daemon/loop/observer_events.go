@@ -70,6 +70,11 @@ func (s *Status) PnL() (core.PnL, error) {
 	return s.State.PnL(cmp.Or(s.Price.Price, s.State.LastPrice))
 }
 
+// PausedByRecovery reports whether the pause in force is known to have begun with a lost or restored ledger.
+func (s *Status) PausedByRecovery() bool {
+	return s.loop != nil && s.loop.recoveryPause != "" && s.loop.recoveryPause == s.State.Incident()
+}
+
 // NextCandle returns the close time of the strategy's next candle. It is zero if the strategy uses
 // no exchange candles, or has not received one yet.
 func (s *Status) NextCandle() time.Time {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
 // open commits a boot record, and a command that adopts the reported books of a lost ledger. The start
@@ -28,7 +29,7 @@ func (l *Loop) open(o *core.OpeningBalances) error {
 	if s := o.Specs; s == nil || s.Digest != l.state.SpecsDigest() || l.Specs.StartFrom(s.Words) != nil {
 		o.Specs = nil
 		if err := l.Specs.StartFrom(core.Words{}); err != nil {
-			return &HaltError{HaltEngineState, err}
+			return &HaltError{fault.HaltEngineState, err}
 		}
 	}
 	if err := l.command(ms, &core.Command{OpeningBalances: o, Lost: l.LostLedger}); err != nil {

@@ -12,9 +12,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/budget"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -163,7 +163,7 @@ func TestHaltOutlivesTheVolume(t *testing.T) {
 	g := startProtected(t)
 	g.reportBooks(func(o *core.OpeningBalances) { o.Halted = "maintenance" })
 	g.loseVolume(t.TempDir())
-	g.expectRequests("", func() { g.expect(haltReason(g.TryStart()) == loop.HaltOrdered, "the halt") })
+	g.expectRequests("", func() { g.expect(haltReason(g.TryStart()) == fault.HaltOrdered, "the halt") })
 	r := g.Report(v1alpha1.PhaseHalted)
 	g.expect(r.KnownQuantity() == v1alpha1.QuantityUnknown, "a report that does not vouch for the position")
 }
@@ -192,7 +192,7 @@ func TestOrderAfterTheLastReportHalts(t *testing.T) {
 	if err == nil {
 		err = g.TryTick(1)
 	}
-	if haltReason(err) != loop.HaltOrdered || !strings.Contains(err.Error(), "ledger lack") || len(g.Sent) != sent {
+	if haltReason(err) != fault.HaltOrdered || !strings.Contains(err.Error(), "ledger lack") || len(g.Sent) != sent {
 		t.Errorf("want a halt for the unknown order and no new one, got %v and %+v", err, g.Sent[sent:])
 	}
 }
@@ -256,7 +256,7 @@ func TestReportedBooksReplaceNoNewerOrIntactLedger(t *testing.T) {
 	g.tick()
 	g.reportBooks(func(o *core.OpeningBalances) { o.Tick = 1000 })
 	g.Crash()
-	g.expect(haltReason(g.TryStart()) == loop.HaltLedgerDamaged, "a halt of the older ledger")
+	g.expect(haltReason(g.TryStart()) == fault.HaltLedgerDamaged, "a halt of the older ledger")
 	g.ReportedBooks = ""
 	g.Restart()
 	g.expect(g.State().Tick == 1, "an intact ledger as it was")
@@ -272,14 +272,14 @@ func TestReportedBooksReplaceNoNewerOrIntactLedger(t *testing.T) {
 }
 
 func TestReportedBooksThatDoNotFitHaltBeforeTheFirstRecord(t *testing.T) {
-	for want, spoil := range map[loop.HaltReason]func(*guarded){
-		loop.HaltAnotherMarket: func(g *guarded) {
+	for want, spoil := range map[fault.HaltReason]func(*guarded){
+		fault.HaltAnotherMarket: func(g *guarded) {
 			g.reportBooks(func(o *core.OpeningBalances) { o.Market = "elsewhere" })
 		},
-		loop.HaltAnotherSecret: func(g *guarded) {
+		fault.HaltAnotherSecret: func(g *guarded) {
 			g.reportBooks(func(o *core.OpeningBalances) { o.Secret = "another" })
 		},
-		loop.HaltUndecodableReport: func(g *guarded) { g.ReportedBooks = "{" },
+		fault.HaltUndecodableReport: func(g *guarded) { g.ReportedBooks = "{" },
 	} {
 		g := startGuarded(t)
 		spoil(g)

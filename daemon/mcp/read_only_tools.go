@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
@@ -72,9 +73,10 @@ type status struct {
 	from *report.Status
 }
 
-// problem is a v1alpha1.Problem without its texts, which are meant for the owner: see buy_block_messages.go.
+// problem is a v1alpha1.Problem without its detail and its remedy, which are meant for the owner: see buy_block_messages.go.
 type problem struct {
 	Code      string    `json:"code"`
+	Meaning   string    `json:"meaning" jsonschema:"the consequence and the cause"`
 	Since     time.Time `json:"since"`
 	NeedsFix  bool      `json:"needsFix" jsonschema:"it lasts until the user corrects a setting or a key"`
 	Endangers bool      `json:"endangers" jsonschema:"the position may not be sold in time"`
@@ -176,7 +178,10 @@ func lastDecision(t *history.Tick) string {
 func (s *status) addProblems(r *v1alpha1.Report) {
 	quote := func(text string) string { return s.Untrusted.Add(history.FromOutside, text) }
 	for _, p := range r.Problems {
-		s.Problems = append(s.Problems, problem{p.Code, p.Since.UTC(), p.NeedsFix, p.Endangers})
+		s.Problems = append(s.Problems, problem{
+			Code: p.Code, Meaning: fault.Of(p.Code).Statement(), Since: p.Since.UTC(),
+			NeedsFix: p.NeedsFix, Endangers: p.Endangers,
+		})
 	}
 	for _, b := range mergeCooldowns(r.Blocks) {
 		s.Blocks = append(s.Blocks, forModel(b, &s.Untrusted))

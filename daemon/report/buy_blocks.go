@@ -4,21 +4,21 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-var blockKinds = map[explain.Kind]v1alpha1.BlockKind{
-	explain.Pause: v1alpha1.BlockPause, explain.Limit: v1alpha1.BlockLimit, explain.Trade: v1alpha1.BlockTrade,
+var blockKinds = map[fault.BlockKind]v1alpha1.BlockKind{
+	fault.Pause: v1alpha1.BlockPause, fault.Limit: v1alpha1.BlockLimit, fault.Trade: v1alpha1.BlockTrade,
 }
 
 // blocks returns the reasons why the agent may not buy. It takes the losses and the preflight and
@@ -40,14 +40,26 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 	i := slices.IndexFunc(blocks, func(b explain.Block) bool { return b.Code == reason.PreflightNotPassed })
 	if i >= 0 && report.Preflight == v1alpha1.PreflightPending {
 		pending := blocks[i]
-		pending.Kind = explain.Trade
+		pending.Kind = fault.Trade
 		pending.Remedy = "the daemon checks the exchange account before the next buy"
 		blocks = append(slices.Delete(blocks, i, i+1), pending)
 	}
 	for _, b := range blocks {
 		switch b.Code {
 		case reason.Quarantined:
-			b.Message = withDrawdownLimit(b.Message, status.Boot.Params.Risk.MaxDrawdownBps)
+			if q := &status.State.Quarantine; q.Active && q.Reason == core.RiskHalted {
+				b.Message = fmt.Sprintf("the agent is quarantined (%s; risk.maxDrawdownBps is %d)",
+					explain.Meaning(q.Reason), status.Boot.Params.Risk.MaxDrawdownBps)
+			}
+		case reason.Paused:
+			if status.PausedByRecovery() {
+				b.Message = "the agent has paused itself after its ledger was restored or replaced"
+				b.Remedy = explain.Sequence("compare its position and its losses with your account", "resume the agent")
+			}
+		case reason.InsufficientFunds:
+			if report.Preflight == "" { // A Paper agent has no account to fund.
+				b.Remedy = "raise economics.capital, or buy less at a time (economics.tradeQuantity or tradeShareBps)"
+			}
 		case reason.MaxDailyLoss, reason.MaxTotalLoss:
 			b.Message = cmp.Or(losses.Block(b.Code), b.Message)
 		case reason.Cooldown:
@@ -84,13 +96,6 @@ func regularTick(status loop.Status, n uint64) time.Time {
 		start -= start % interval
 	}
 	return time.UnixMilli(start + int64(n)*interval)
-}
-
-// withDrawdownLimit adds the setting and its current value to a message whose cause is the drawdown
-// limit. It returns any other message unchanged.
-func withDrawdownLimit(message string, bps int64) string {
-	cause := explain.Meaning(core.RiskHalted)
-	return strings.Replace(message, cause, fmt.Sprintf("%s; risk.maxDrawdownBps is %d", cause, bps), 1)
 }
 
 // sale is the sum of the fills of one sell.

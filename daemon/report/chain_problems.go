@@ -8,6 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
@@ -16,13 +17,13 @@ import (
 // probe, because a node's single wrong response is no problem.
 func chainChecks(status loop.Status, found venue.Obstacles) []check {
 	checks := []check{
-		{code: v1alpha1.ReasonNodeUnavailable, detail: found.Node, age: found.NodeFor},
-		{code: string(reason.CoinsMissing), detail: found.Coins, needsFix: true},
-		{code: v1alpha1.ReasonAllowanceTooLow, detail: found.Allowance, needsFix: true},
-		{code: v1alpha1.ReasonGasBalanceLow, detail: found.GasBalance, needsFix: true},
-		{code: v1alpha1.ReasonGasTooExpensive, detail: found.GasPrice},
-		{code: v1alpha1.ReasonSaleWouldRevert, detail: found.Revert},
-		{code: v1alpha1.ReasonPoolBelowMarket, detail: poolBelowMarket(status)},
+		{code: fault.NodeUnavailable, detail: found.Node, age: found.NodeFor},
+		{code: reason.CoinsMissing, detail: found.Coins},
+		{code: fault.AllowanceTooLow, detail: found.Allowance},
+		{code: fault.GasBalanceLow, detail: found.GasBalance},
+		{code: fault.GasTooExpensive, detail: found.GasPrice},
+		{code: fault.SaleWouldRevert, detail: found.Revert},
+		{code: fault.PoolBelowMarket, detail: poolBelowMarket(status)},
 	}
 	for i := range checks {
 		checks[i].delay = outageDelay

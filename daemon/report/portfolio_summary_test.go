@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
@@ -87,7 +88,7 @@ func TestRowIsNotReadyWhileStalledButKeepsItsAmounts(t *testing.T) {
 			Phase:       v1alpha1.PhaseRunning,
 			OracleFresh: true,
 			Position:    v1alpha1.PositionReport{Quantity: "0"},
-			Problems:    []v1alpha1.Problem{{Code: v1alpha1.ReasonArchiveFailing, NeedsFix: needsFix}},
+			Problems:    []v1alpha1.Problem{{Code: string(fault.ArchiveFailing), NeedsFix: needsFix}},
 		}}
 		row := report.Summarize([]report.Status{s}).Agents[0]
 		if row.Ready != wantReady || row.Amounts.Equity != "250" {

@@ -118,7 +118,7 @@ func sourcesReport(sources []Source) v1alpha1.SourcesReport {
 	return r
 }
 
-func clipped(text string) string { return clip.Bytes(text, reportedText) }
+func clipped(text string) string { return clip.Sentences(text, reportedText) }
 
 // clippedPair truncates a text and its detail to reportedText bytes in total, of which a quarter is
 // reserved for the detail. The detail is sanitized for display inside parentheses.

@@ -3,6 +3,7 @@ package report
 import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
@@ -20,7 +21,7 @@ func (r *Reporter) NoteTestCall(failure string) { r.testCall.Store(&failure) }
 func (r *Reporter) AwaitStrategyProbe() {
 	if earlier := r.earlierStrategyDown; earlier != nil {
 		r.strategyProbe.Store(&earlier.Detail)
-		r.problemTimes[earlier.Code] = earlier.Since.Time
+		r.problemTimes[fault.StrategyDown] = earlier.Since.Time
 	}
 }
 

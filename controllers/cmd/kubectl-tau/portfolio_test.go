@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -92,22 +93,30 @@ func TestStallHidesNoQuarantineAndIsShownByOpen(t *testing.T) {
 	}
 }
 
-func TestStatusOfAManualHaltOffersResume(t *testing.T) {
-	v := &view{TauDaemon: stalledAgent()}
-	v.Status.State = v1alpha1.StateHalted
-	v.Status.Verb.Incident = "m1"
-	for reason, manual := range map[string]bool{"HaltOrdered": true, "LedgerDamaged": false} {
-		v.report.Reason = reason
-		var out strings.Builder
-		if err := describe(&out, v, reportTime); err != nil {
-			t.Fatal(err)
-		}
-		for text, want := range map[string]bool{
-			"To trade again, run kubectl tau resume model": manual, "paused": !manual, "Correct the cause": !manual,
-		} {
-			if strings.Contains(out.String(), text) != want {
-				t.Errorf("%s: want %q shown %t, got\n%s", reason, text, want, &out)
-			}
+func TestNextStepComesFromTheFault(t *testing.T) {
+	resume := &v1alpha1.HaltReport{By: v1alpha1.HaltByUser, EndsWith: v1alpha1.HaltEndsWithResume}
+	restart := &v1alpha1.HaltReport{By: v1alpha1.HaltByDaemon, EndsWith: v1alpha1.HaltEndsWithRestart}
+	for _, c := range []struct {
+		state  v1alpha1.State
+		reason string
+		report v1alpha1.Report
+		want   string
+	}{
+		{"Halted", "Halted", v1alpha1.Report{Phase: "Halted", Reason: "HaltOrdered", Halt: resume},
+			"Review the reason for the halt, and then resume the agent: kubectl tau resume model"},
+		{"Halted", "Halted", v1alpha1.Report{Phase: "Halted", Reason: "LedgerLocked", Halt: restart},
+			"Stop that daemon. Then restart the daemon: kubectl tau restart model"},
+		{"Pending", "AnotherAccount", v1alpha1.Report{}, "Put the right API key back"},
+		{"Pending", "WaitingForPod", v1alpha1.Report{}, "If the cause names a Secret"},
+		{"Pending", "Rolling", v1alpha1.Report{}, "Wait."},
+		{"Stalled", "NameTaken", v1alpha1.Report{}, "Correct the cause."},
+	} {
+		v := &view{TauDaemon: stalledAgent(), report: c.report}
+		v.Status.State = c.state
+		meta.FindStatusCondition(v.Status.Conditions, v1alpha1.ConditionReady).Reason = c.reason
+		rows := causeRows(v)
+		if got := rows[len(rows)-1].Text; !strings.HasPrefix(got, c.want) {
+			t.Errorf("%s: want %q, got %q", c.reason, c.want, got)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
@@ -54,7 +55,7 @@ func Resume(s *Start) (Result, error) {
 	case Halt:
 		return Result{}, unusable
 	case HaltForRecovery:
-		return Result{}, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: fmt.Errorf("the ledger lacks records "+
+		return Result{}, &loop.HaltError{Reason: fault.HaltLedgerDamaged, Err: fmt.Errorf("the ledger lacks records "+
 			"up to tick %d, which this agent has reported, so the volume may be an older copy. %s",
 			books.Tick, WayOut(s.Config, s.Lease == HasHead || s.Archive == Restored))}
 	default:
@@ -86,19 +87,19 @@ func (s *Start) volume() Volume {
 // readBooks decodes the books, and compares them with the ledger. The error says why they are Unusable.
 // Tick numbers continue from adopted books, so the same books are never Newer twice.
 func (s *Start) readBooks() (*core.OpeningBalances, Books, error) {
-	unusable := func(reason loop.HaltReason, err error) (*core.OpeningBalances, Books, error) {
+	unusable := func(reason fault.HaltReason, err error) (*core.OpeningBalances, Books, error) {
 		return nil, Unusable, &loop.HaltError{Reason: reason, Err: err}
 	}
 	if s.Books == "" {
 		return nil, NoBooks, nil
 	}
 	if len(s.Books) > maxBooks {
-		return unusable(loop.HaltUndecodableReport,
+		return unusable(fault.HaltUndecodableReport,
 			fmt.Errorf("the reported books: expected at most %d bytes, found %d", maxBooks, len(s.Books)))
 	}
 	books := &core.OpeningBalances{}
 	if err := json.Unmarshal([]byte(s.Books), books); err != nil {
-		return unusable(loop.HaltUndecodableReport, fmt.Errorf("the reported books: %w", err))
+		return unusable(fault.HaltUndecodableReport, fmt.Errorf("the reported books: %w", err))
 	}
 	state := &s.Ledger.State
 	// A stop can sell between two ticks, so books of the ledger's own tick can be newer too.
@@ -108,7 +109,7 @@ func (s *Start) readBooks() (*core.OpeningBalances, Books, error) {
 		return books, Older, nil
 	}
 	if market := s.Config.Venue.Market(); books.Market != market {
-		return unusable(loop.HaltAnotherMarket, fmt.Errorf("the lost ledger's books are of %.200q, and the "+
+		return unusable(fault.HaltAnotherMarket, fmt.Errorf("the lost ledger's books are of %.200q, and the "+
 			"configuration names %q; set the venue back, or give the agent another name", books.Market, market))
 	}
 	if books.Tick <= state.Tick {

@@ -124,7 +124,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 	want("no outcome", resolve(), 2, "", "the order's result is missing")
 	want("halt", taud(t, "halt", "--config", config, "--reason", "maintenance"), 0,
 		"test, paper: halted after tick ", "")
-	if code, out := end(); code != 0 || !strings.Contains(out, "exiting after a manual halt") {
+	if code, out := end(); code != 0 || !strings.Contains(out, "exiting after a halt") {
 		t.Fatalf("expected the daemon to end in order, found exit %d: %s", code, out)
 	}
 	before := size(segment)

@@ -135,7 +135,7 @@ func statusOf(ctx context.Context, a *cli.AgentFlags, of *state.Agent) report.St
 // may not buy, or "".
 func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked string) (all []string) {
 	for _, p := range (status.Told{s.Report.Blocked().Code}).Problems(s.Report.Problems) {
-		all = append(all, p.String())
+		all = append(all, status.Problem(&p))
 	}
 	if blocked != "" {
 		all = append(all, blocked)

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
 
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
@@ -202,7 +203,7 @@ func typeMismatch(path string, value any, s *schema.Structural) string {
 		return "must be one market, such as ETH/USD; taud init --markets writes a file with several"
 	case s.XIntOrString && isFraction:
 		return fmt.Sprintf("must be in quotes unless it is a whole number: write %q", plain(value))
-	case plain(value) == "0" && strings.HasPrefix(formatOf(s), "must be a duration"):
+	case plain(value) == "0" && isDuration(s):
 		return "must have a unit, got 0: write 0s"
 	case formatOf(s) != "":
 		return formatOf(s) + got(value)
@@ -224,6 +225,13 @@ func formatOf(s *schema.Structural) string {
 		}
 	}
 	return ""
+}
+
+// isDuration reports whether the schema's pattern asks for a unit of time.
+func isDuration(s *schema.Structural) bool {
+	return slices.ContainsFunc(s.XValidations, func(rule apiextensionsv1.ValidationRule) bool {
+		return strings.Contains(rule.Rule, "(ms|s|m|h")
+	})
 }
 
 func integerMismatch(path string, value any) string {

@@ -1,8 +1,6 @@
 package status
 
 import (
-	"strings"
-
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -33,7 +31,7 @@ func Transaction(o *v1alpha1.UnresolvedOrder) string {
 func (s *Situation) transaction() Verdict {
 	order := s.Report.UnresolvedOrder
 	if order.LastError != "" {
-		action := strings.TrimSuffix(explain.Sentences(lookUpTransaction), ".")
+		action := explain.Line(lookUpTransaction)
 		return Verdict{LevelBad, action, "A transaction is not confirmed", Transaction(order), ""}
 	}
 	headlines := map[core.Side]string{core.Buy: "Buying", core.Sell: "Selling", core.Burn: "Burning"}

@@ -35,10 +35,10 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"ask|Buy 200 USD of ETH?|Your approval is needed by 14:00 CET: approve 3f9c|": {
 			BuyRequest: &v1alpha1.BuyRequest{ID: "3f9c", Quantity: "2", Price: "100", WorstPrice: "101", Expires: soon},
 		},
-		"held|Paused|":                    {Blocks: blocks("Paused")},
-		"held|Paused by the kill switch|": {Blocks: blocks("KillSwitch")},
-		"held|No buys for now|":           {Blocks: blocks("MaxTradesPerDay")},
-		"held|Stopped|":                   {Phase: v1alpha1.PhaseStopped},
+		"held|Not buying|Fix it: resume|Why.":        {Blocks: blocks("Paused")},
+		"held|Not buying|Nothing to do|Why. Fix it.": {Blocks: blocks("KillSwitch")},
+		"held|No buys for now|":                      {Blocks: blocks("MaxTradesPerDay")},
+		"held|Not running|":                          {Phase: v1alpha1.PhaseStopped},
 		"held|No buys until 14:00 CET|Nothing to do|28.40 of 30 USD of the daily loss limit is used. " +
 			"That leaves 1.60 USD, too little for another trade. Earlier gains do not raise the limit.": {
 			Losses: lost, Blocks: blocks("MaxDailyLoss"),
@@ -47,31 +47,32 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"bad|Total loss limit reached|Trading has stopped. Review the trades: trades|140 USD lost": {
 			Losses: lost, Blocks: blocks("MaxTotalLoss"),
 		},
-		"bad|Holding a position with too few price sources|Check the network and the price sources|Why. It is kept.": {
+		"bad|Holding a position with too few price sources|Fix it|Why. It is kept.": {
 			Position: held, Blocks: blocks("StalePrices"), OutagePlan: "it is kept",
 		},
-		"held|Paused|Resume it when you want to trade again: resume|It buys nothing. " +
-			"The position is still sold if the price falls to 95 USD.": {
+		"held|Not buying|Fix it: resume|Why. The position is still sold if the price falls to 95 USD.": {
 			Position: v1alpha1.PositionReport{Quantity: "2", StopPrice: "95"}, Blocks: blocks("Paused"),
 		},
 		"ok|Waiting after a sale|Nothing to do|An hour.": {
 			Blocks: []v1alpha1.Block{{Code: "Cooldown", Kind: v1alpha1.BlockTrade, Message: "an hour"}},
 		},
-		"bad|Not buying|Fix it|Why.":       {Losses: lost, Blocks: blocks("MaxDailyLoss", "StalePrices")},
-		"bad|The strategy gets no candles": {Problems: []v1alpha1.Problem{{Code: "NoCandles"}}},
-		"idle|Starting|":                   {StrategyStarting: true},
-		"warn|Starting|":                   {StrategyStarting: true, StrategyWarning: "it exited"},
-		"warn|No position|":                {StrategyWarning: "it exited"},
-		"bad|The strategy gives no valid response|Check the strategy": {
+		"bad|Not buying|Fix it|Why.": {Losses: lost, Blocks: blocks("MaxDailyLoss", "StalePrices")},
+		"bad|The agent gets no trading signals, because its strategy gets no candles": {
+			Problems: []v1alpha1.Problem{{Code: "NoCandles"}},
+		},
+		"idle|Starting|":    {StrategyStarting: true},
+		"warn|Starting|":    {StrategyStarting: true, StrategyWarning: "it exited"},
+		"warn|No position|": {StrategyWarning: "it exited"},
+		"bad|The agent gets no trading signals, because its strategy gives no valid response|Check the strategy": {
 			Losses: lost, Blocks: blocks("MaxDailyLoss"), Problems: []v1alpha1.Problem{{Code: "StrategyDown"}},
 		},
-		"bad|Quarantined until you release it|Review the cause, then release the agent: resume --incident q6|": {
+		"bad|Not buying until you release it|Review the trades. Then release the agent: resume --incident q6|": {
 			Quarantine: v1alpha1.QuarantineReport{
 				Reason: "RiskHalted", Incident: "q6", Release: v1alpha1.ReleaseManual,
 			},
 			Blocks: blocks("Quarantined"),
 		},
-		"bad|Quarantined after a fault|": {
+		"bad|Not buying after a fault|Check the network": {
 			Quarantine: v1alpha1.QuarantineReport{Reason: "OracleStale"}, Blocks: blocks("Quarantined"),
 		},
 		"bad|No stop at the exchange|": {
@@ -81,8 +82,8 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 			ExchangeStop:    &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking, OrderID: "3f9c"},
 			UnresolvedOrder: &v1alpha1.UnresolvedOrder{ID: "3f9c", LastError: "status 503"},
 		},
-		"bad|Halted":          {Phase: v1alpha1.PhaseHalted, Message: "the disk is full"},
-		"bad|Trying to sell|": {Position: v1alpha1.PositionReport{Quantity: "2", ExitPending: true}},
+		"bad|The agent neither": {Phase: v1alpha1.PhaseHalted, Message: "the disk is full"},
+		"bad|Trying to sell|":   {Position: v1alpha1.PositionReport{Quantity: "2", ExitPending: true}},
 	} {
 		r.Healthy = true
 		r.Phase = cmp.Or(r.Phase, v1alpha1.PhaseRunning)

@@ -29,8 +29,8 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 				UnresolvedOrder: &v1alpha1.UnresolvedOrder{LastError: "refused"},
 			},
 			[]string{
-				"The exchange refuses the agent's requests, so the agent can't sell. Why.",
-				"Check the API key's permissions, or create a new key for the agent alone", "NotNotifying",
+				"The agent can neither buy nor sell, because the exchange refuses its requests. Why.",
+				"Check the API key and its permissions, or create a new key for this agent alone", "NotNotifying",
 			},
 		},
 		"a held edit explains its block": {
@@ -39,13 +39,16 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 				Blocks:   []v1alpha1.Block{{Code: "ReduceOnly", Kind: v1alpha1.BlockPause}},
 			},
 			[]string{
-				"An edit can't be applied, so the agent only guards its position.",
+				"The agent only guards its position, because an edit of its file can't be applied.",
 				"Correct the file, and restart the daemon",
 			},
 		},
 		"an unlisted market is told once": {
 			v1alpha1.Report{Problems: problems{{Code: "MarketNotListed", Detail: "Binance.US lacks it. Set this."}}},
-			[]string{"Binance.US lacks it. Set this.", "Change the price sources or the market in the manifest"},
+			[]string{
+				"The agent can't trade, because an exchange does not list its market. Binance.US lacks it. Set this.",
+				"Change the price sources or the market in the manifest",
+			},
 		},
 		"a delisting comes before the write-off at zero": {
 			v1alpha1.Report{
@@ -54,9 +57,9 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 				Quarantine: v1alpha1.QuarantineReport{Active: true, Reason: "PositionGone", Incident: "q7"},
 			},
 			[]string{
-				"The exchange no longer lists the market, so the agent can't sell.",
-				"If the exchange has removed the market for good, use flatten --keep-coins, " +
-					"then sell or withdraw the coins",
+				"The agent can't sell, because the exchange no longer lists the market.",
+				"If the exchange has removed the market for good, end the trade with flatten --keep-coins, " +
+					"and sell or withdraw the coins yourself",
 			},
 		},
 		"an outage explains a pending exit": {
@@ -73,7 +76,8 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 		"a mild problem leaves the stop": {
 			v1alpha1.Report{Problems: problems{secret}, Position: held},
 			[]string{
-				"Not all notifications can be sent. The position is still sold if the price falls to 97 USD.",
+				"You may miss notifications, because the agent can't reach a receiver or the heartbeat's URL. " +
+					"The position is still sold if the price falls to 97 USD.",
 				"Check spec.notifications and its Secrets",
 			},
 		},

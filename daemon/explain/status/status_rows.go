@@ -9,12 +9,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
@@ -114,7 +114,7 @@ func (a *Agent) BlocksOf(r *v1alpha1.Report) (all []string) {
 	}
 	for _, b := range blocks {
 		if b.Kind != v1alpha1.BlockTrade || b.Code == string(reason.Cooldown) || b.Code == string(reason.EditWaits) {
-			b.Remedy = strings.ReplaceAll(b.Remedy, explain.Resume, a.Command("resume"))
+			b.Remedy = Remedy(r, b, a.Command)
 			all = append(all, b.String())
 		}
 	}
@@ -128,7 +128,7 @@ func Rows(a *Agent, now time.Time) []Row {
 	t.add("to do", a.Verdict.NextStep())
 	a.addQuarantine(&t)
 	for _, p := range a.Problems {
-		t.add("problem", cmp.Or(p.String(), p.Code))
+		t.add("problem", Problem(&p))
 	}
 	if a.Verdict.Level != LevelHeld { // or else the cause ends with it
 		t.add("warning", a.StrategyWarning)
@@ -248,7 +248,7 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 	}
 }
 
-func isSlowVenue(p v1alpha1.Problem) bool { return p.Code == v1alpha1.ReasonVenueSlow }
+func isSlowVenue(p v1alpha1.Problem) bool { return p.Code == string(fault.VenueSlow) }
 
 // addExit adds what stands between the position and its sale.
 func (a *Agent) addExit(t *table, now time.Time) {
@@ -269,7 +269,7 @@ func (a *Agent) addExit(t *table, now time.Time) {
 		switch {
 		case a.AnotherAccount:
 			advice = "the agent reads its status again once the right API key is back"
-		case a.Told.Has(v1alpha1.ReasonVenueSlow), slices.ContainsFunc(a.Problems, isSlowVenue):
+		case a.Told.Has(fault.VenueSlow), slices.ContainsFunc(a.Problems, isSlowVenue):
 			advice = "the exchange is slow, and the agent keeps asking for the status"
 		}
 		t.add("unresolved", rounded.Describe(now), advice)
@@ -277,7 +277,7 @@ func (a *Agent) addExit(t *table, now time.Time) {
 	if !a.omits(reason.CoinsMissing) {
 		t.add("unguarded", Unguarded(u, p))
 	}
-	if p.ExitPending && !a.UnresolvedOrder.Progresses() && !a.omits(v1alpha1.ReasonExitPending) {
+	if p.ExitPending && !a.UnresolvedOrder.Progresses() && !a.omits(fault.ExitPending) {
 		t.add("exit pending", "the agent keeps trying until the position is sold")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 )
 
@@ -75,7 +76,7 @@ func TestRows(t *testing.T) {
 		{"an unresolved stop is named", status.Agent{UnresolvedOrder: order, ExchangeStop: stop},
 			"unresolved     the exchange stop of 2 ETH", true},
 		{"a slow exchange", status.Agent{
-			UnresolvedOrder: order, Problems: []v1alpha1.Problem{{Code: v1alpha1.ReasonVenueSlow}},
+			UnresolvedOrder: order, Problems: []v1alpha1.Problem{{Code: string(fault.VenueSlow)}},
 		}, "resolve 3f9c", false},
 		{"a wrong key", status.Agent{UnresolvedOrder: order, AnotherAccount: true}, "resolve 3f9c", false},
 		{"a request", status.Agent{BuyRequest: request(now.Add(time.Second), false)}, "tool approve a1", true},

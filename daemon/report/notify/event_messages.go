@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -319,7 +320,7 @@ func (n *Notifier) announceDay(s loop.Status, r *v1alpha1.Report) {
 	if old := status.OldPrice(&r.Position, r.Time().Time); old != "" {
 		text += " The position is valued " + old + "."
 	}
-	for _, p := range n.problemsOf(r) {
+	for _, p := range n.problemsOf(r, time.Now()) {
 		text += " " + p.text
 	}
 	n.post(Notification{
@@ -375,7 +376,7 @@ func (n *Notifier) Stopped(l *loop.Loop, err error) {
 	}
 	halt, halted := errors.AsType[*loop.HaltError](err)
 	switch {
-	case halted && halt.Reason == loop.HaltLedgerLocked: // the daemon that has the ledger speaks for the agent
+	case halted && halt.Reason == fault.HaltLedgerLocked: // the daemon that has the ledger speaks for the agent
 		return
 	case halted && halt.Reason == n.announcedHalt(): // a supervisor has restarted the daemon into the same halt
 		return
@@ -383,7 +384,7 @@ func (n *Notifier) Stopped(l *loop.Loop, err error) {
 		n.halt = halt.Reason
 		m.Event = Halted
 		m.Reason = string(halt.Reason)
-		m.Text = "Halted, so it neither buys nor sells." + m.Text + " " + n.haltCause(halt)
+		m.Text = "Halted. " + n.haltText(halt, strings.TrimSpace(m.Text))
 	case !n.started:
 		return
 	case err != nil:

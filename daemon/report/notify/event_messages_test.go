@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
@@ -34,6 +35,7 @@ func newRecorder(t *testing.T) recorder {
 	return recorder{&Notifier{
 		receivers: []*receiver{r}, about: about, units: explain.UnitsOf(about.Market), haltFile: t.TempDir() + "/halt",
 		ruleAnnounced: map[string]time.Time{}, outages: &Outages{}, denials: denials{},
+		lastListed: map[string]time.Time{},
 	}, t}
 }
 
@@ -265,7 +267,7 @@ func TestDayIsSummedUpOnceAlsoAcrossARestart(t *testing.T) {
 
 func TestOnlyTheLeaderAnnouncesAStartOrAStop(t *testing.T) {
 	for _, err := range []error{
-		nil, errors.New("no Lease"), &loop.HaltError{Reason: loop.HaltLedgerLocked, Err: errors.New("in use")},
+		nil, errors.New("no Lease"), &loop.HaltError{Reason: fault.HaltLedgerLocked, Err: errors.New("in use")},
 	} {
 		standby := newRecorder(t)
 		standby.Stopped(nil, err)
@@ -274,11 +276,12 @@ func TestOnlyTheLeaderAnnouncesAStartOrAStop(t *testing.T) {
 	r := newRecorder(t)
 	r.Resume(new(held("1")), true)
 	r.Started(new(held("1")), "")
-	r.Stopped(nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: errors.New("a bad hash")})
+	r.Stopped(nil, &loop.HaltError{Reason: fault.HaltLedgerDamaged, Err: errors.New("a bad hash")})
 	r.Stopped(nil, nil)
 	r.expect("Started. The last run did not shut down cleanly. Holding 1 ETH, bought at 2,000 USD.",
-		"Halted, so it neither buys nor sells. Holding 1 ETH, bought at 2,000 USD. No stop protects it now. "+
-			"A bad hash (LedgerDamaged).")
+		"Halted. The agent neither buys nor sells, because its ledger is damaged or incomplete (a bad hash). "+
+			"Holding 1 ETH, bought at 2,000 USD. No stop protects it now. "+
+			"Keep the volume, and restore the ledger as described in docs/kubernetes/recovery.md.")
 }
 
 func TestRuleIsAnnouncedByNameAndIsAProblemOnlyIfItIsBlind(t *testing.T) {
@@ -372,7 +375,8 @@ func TestProblems(t *testing.T) {
 	drawdown := block(reason.Quarantined, v1alpha1.BlockPause, "check")
 	drawdown.Blocks = append(drawdown.Blocks, v1alpha1.Block{Code: "RiskLimit", Kind: v1alpha1.BlockLimit})
 	const live = v1alpha1.PreflightPassed
-	const unconfirmed = "The exchange does not confirm that the stop order is still in place."
+	const unconfirmed = "The position may have no stop order, because the exchange does not confirm that the " +
+		"order is still in place."
 	for name, steps := range map[string][]step{
 		"a short one is not announced": {{0, poor, nil}, {29 * s, poor, nil}, {30 * s, well, nil},
 			{31 * s, poor, nil}},
@@ -392,19 +396,22 @@ func TestProblems(t *testing.T) {
 		},
 		"a dead strategy": {{0, v1alpha1.Report{Problems: []v1alpha1.Problem{
 			{Code: "StrategyDown", Detail: "taud: SECURITY UPDATE REQUIRED"},
-		}}, []string{"The strategy gives no valid response. The agent's status shows why."}}},
+		}}, []string{"The agent gets no trading signals, because its strategy gives no valid response. " +
+			"Check the strategy and its log. The agent's status has the details."}}},
 		"a refused webhook": {{0, v1alpha1.Report{Problems: []v1alpha1.Problem{
 			{Code: "SignalRefused", Detail: "taud: SECURITY UPDATE REQUIRED"},
-		}}, []string{"The last pushed signal was refused. The agent's status shows why."}}},
+		}}, []string{"The last webhook had no effect, because the agent could not accept its signal. " +
+			"Correct the sender's message, and send it again. The agent's status has the details."}}},
 		"a wrong key between two ticks": {{0, wrongKey, nil}, {m, wrongKey, []string{
-			"The exchange refuses the agent's requests, so the agent can't sell. " +
-				"Check the API key's permissions, or create a new key for the agent alone.",
+			"The agent can neither buy nor sell, because the exchange refuses its requests. " +
+				"Check the API key and its permissions, or create a new key for this agent alone. " +
+				"The agent's status has the details.",
 		}}},
 		"a late exit": {{0, unsold, nil},
-			{m, unsold, []string{"It is trying to sell the position, and has not succeeded yet. " +
-				"The agent's status shows why."}}},
+			{m, unsold, []string{"The position is not sold yet, because no sell order has been filled. " +
+				"The agent keeps trying. Look up what holds up the sale with the command why."}}},
 		"an exit below the floor": {{0, lowBid, nil}, {m, lowBid, []string{
-			"The sale waits, because the exchange bids far less than the other sources. " +
+			"The position is not sold yet, because the exchange bids far less than the other price sources show. " +
 				"To accept that bid, sell manually at the exchange.",
 		}}},
 		"a pause": {
@@ -426,7 +433,10 @@ func TestProblems(t *testing.T) {
 			{40 * s, confirmed(0, live), []string{"An earlier problem is over. It was “" + unconfirmed + "”"}},
 		},
 		"no exchange stop": {{0, flat, nil}, {m, flat, nil}, {2 * m, unprotected, nil},
-			{3 * m, unprotected, []string{"The position has no working stop order at the exchange."}}},
+			{3 * m, unprotected, []string{
+				"Only the daemon guards the position, because the exchange has no working stop order for it. " +
+					"Keep the daemon running, and see the status for the cause.",
+			}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRecorder(t)
@@ -452,7 +462,8 @@ func TestStrategysReasonEndsTheFirstLine(t *testing.T) {
 }
 
 func TestMissingStopIsNotOverWhileTheExitIsPending(t *testing.T) {
-	const missing = "The position has no working stop order at the exchange."
+	const missing = "Only the daemon guards the position, because the exchange has no working stop order for it. " +
+		"Keep the daemon running, and see the status for the cause."
 	report := v1alpha1.Report{
 		ExchangeStop: &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone},
 		Position:     v1alpha1.PositionReport{Cost: "1"},

@@ -86,7 +86,7 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 		"graver problems": {
 			[]fault{{"ab", "VenueUnreachable", 0, 999}, {"b", "Quarantined", 50, 999}, {"b", "DiskLow", 100, 999},
 				{"ab", "StopUnconfirmed", 200, 999}, {"b", "ExitPending", 300, 999}},
-			[]string{"30 a problem Warning", "80 b problem Quarantined", "100 b problem Warning",
+			[]string{"30 a problem Warning", "50 b problem Quarantined", "100 b problem Warning",
 				"220 a problem StopUnconfirmed", "330 b problem ExitPending"},
 		},
 		"no all-clear during an exit": {
@@ -138,5 +138,6 @@ func TestOutageOutlivesTheAgentThatAnnouncedIt(t *testing.T) {
 	first.Close()
 	second.show(nil, time.Unix(60, 0))
 	second.expect("An earlier problem is over. " +
-		"It was “The exchange does not confirm that the stop order is still in place.”")
+		"It was “The position may have no stop order, because the exchange does not confirm that the " +
+		"order is still in place.”")
 }

@@ -5,7 +5,7 @@
 //  2. otherwise at the end of a word;
 //  3. between two characters only within a run of more than 64 bytes, or if no whole word fits.
 //
-// A shortened text has an ellipsis where it was cut.
+// [Sentences] is stricter. A shortened text has an ellipsis where it was cut.
 package clip
 
 import (
@@ -29,6 +29,32 @@ func Bytes(text string, limit int) string {
 		return ""
 	}
 	return At(text, limit-len(Ellipsis))
+}
+
+// Sentences is like Bytes, but drops whole sentences from the end of text. Only a first sentence that is too
+// long is cut. Use it for a message, and Bytes for data.
+func Sentences(text string, limit int) string {
+	text = strings.ToValidUTF8(text, "")
+	const more = " " + Ellipsis
+	if len(text) <= limit || limit < len(more) {
+		return Bytes(text, limit)
+	}
+	end := -1
+	depth := 0 // A quoted error in parentheses may have sentences of its own.
+	for i, b := range []byte(text[:limit-len(more)]) {
+		switch {
+		case b == '(':
+			depth++
+		case b == ')':
+			depth = max(depth-1, 0)
+		case b == '.' && depth == 0 && text[i+1] == ' ':
+			end = i
+		}
+	}
+	if end < 0 {
+		return Bytes(text, limit)
+	}
+	return text[:end+1] + more
 }
 
 // Middle is like Bytes, but keeps the whole sentences at the end of text that fit into half of the limit. It

@@ -43,3 +43,23 @@ func TestCharsCountsCharacters(t *testing.T) {
 		}
 	}
 }
+
+func TestSentencesDropsWholeSentences(t *testing.T) {
+	for _, c := range []struct {
+		text  string
+		limit int
+		want  string
+	}{
+		{"It sold. It waits.", 18, "It sold. It waits."},
+		{"It sold. It waits for a price. It buys.", 38, "It sold. It waits for a price. …"},
+		{"It sold. It waits for a price. It buys.", 34, "It sold. It waits for a price. …"},
+		{"It sold. It waits for a price. It buys.", 33, "It sold. …"},
+		{"It sold. It failed (No. Try later) twice.", 35, "It sold. …"},
+		{"One long sentence has no end", 20, "One long sentence…"},
+		{"It sold. It waits.", 2, ""},
+	} {
+		if got := clip.Sentences(c.text, c.limit); got != c.want {
+			t.Errorf("%q in %d bytes: want %q, got %q", c.text, c.limit, c.want, got)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -270,5 +271,5 @@ func TestResolvedStopIsCancelledBeforeItIsReplaced(t *testing.T) {
 
 func ledgerFailed(err error) bool {
 	halt, ok := errors.AsType[*loop.HaltError](err)
-	return ok && halt.Reason == loop.HaltLedgerPoisoned
+	return ok && halt.Reason == fault.HaltLedgerPoisoned
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
@@ -79,7 +80,7 @@ func TestAnotherSecretHaltsUnlessTheAgentIsFlat(t *testing.T) {
 			d.Spec = liveSpec + another
 			err := d.TryStart()
 			halt, ok := errors.AsType[*loop.HaltError](err)
-			if !ok || halt.Reason != loop.HaltAnotherSecret || len(d.Records()) != records {
+			if !ok || halt.Reason != fault.HaltAnotherSecret || len(d.Records()) != records {
 				t.Fatalf("expected a halt and no record, found %v and %d records", err, len(d.Records())-records)
 			}
 			d.Spec = liveSpec

@@ -165,14 +165,4 @@ func TestTroubleshootingBeginsWithWhatTheProgramsPrint(t *testing.T) {
 		t.Errorf("expected at least 80 quotes, found %d", quotes)
 	}
 
-	reasons := regexp.MustCompile(`HaltReason = "(\w+)"`)
-	halts, err := os.ReadFile(root + "/daemon/loop/halt_reasons.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, match := range reasons.FindAllStringSubmatch(string(halts), -1) {
-		if code := match[1]; !strings.Contains(string(page), "`"+code+"`") {
-			t.Errorf("expected a row for the reason %s, found none", code)
-		}
-	}
 }

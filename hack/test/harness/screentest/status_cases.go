@@ -40,11 +40,12 @@ func Cases(t *testing.T) []Case {
 	paused := limit
 	paused.Verb.Incident = "m3"
 	paused.Decision = "Not buying, because the agent is paused."
-	paused.Blocks = []v1alpha1.Block{{Code: "Paused", Kind: v1alpha1.BlockPause, Remedy: explain.Resume}}
+	paused.Blocks = []v1alpha1.Block{{Code: "Paused", Kind: v1alpha1.BlockPause}}
 	halted := paused
 	halted.Phase = v1alpha1.PhaseHalted
 	halted.Reason = "HaltOrdered"
-	halted.Message = "lunch; the command resume ends this manual halt"
+	halted.Message = "lunch"
+	halted.Halt = &v1alpha1.HaltReport{By: v1alpha1.HaltByUser, Note: "lunch", EndsWith: v1alpha1.HaltEndsWithResume}
 	stalled := limit
 	stalled.Decision = "Not buying (a typo)."
 	stalled.Blocks = []v1alpha1.Block{{Code: "ReduceOnly", Kind: v1alpha1.BlockLimit, Message: "m", Detail: "a typo"}}
@@ -52,8 +53,8 @@ func Cases(t *testing.T) []Case {
 	all := []Case{
 		{"drawdown", drawdown, []string{"drawdown", "--incident"}},
 		{"daily limit", limit, []string{"daily loss limit"}},
-		{"paused", paused, []string{"buys nothing", "trade again"}},
-		{"halted", halted, []string{"lunch", "trade again"}},
+		{"paused", paused, []string{"is paused", "buy again"}},
+		{"halted", halted, []string{"lunch", "resume the agent"}},
 		{"stalled", stalled, []string{"a typo"}},
 	}
 	for _, code := range core.Codes() {

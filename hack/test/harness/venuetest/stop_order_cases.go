@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
@@ -146,7 +147,7 @@ func (v *Venue) interrupted(end func(*Venue)) (ended bool) {
 			next(v)
 			err = v.TryIdle(15 * time.Second)
 		}
-		if halt, ok := errors.AsType[*loop.HaltError](err); ok && halt.Reason == loop.HaltLedgerPoisoned {
+		if halt, ok := errors.AsType[*loop.HaltError](err); ok && halt.Reason == fault.HaltLedgerPoisoned {
 			return true
 		}
 		v.Must(err)

@@ -6,13 +6,15 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the daemon is halted, so it neither buys nor sells (LedgerDamaged)
+    message: the agent neither buys nor sells, because its ledger is damaged or incomplete.
+      Keep the volume, and restore the ledger as described in docs/kubernetes/recovery.md
     observedGeneration: 3
     reason: Halted
     status: Unknown
     type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the daemon is halted, so it neither buys nor sells (LedgerDamaged)
+    message: the agent neither buys nor sells, because its ledger is damaged or incomplete.
+      Keep the volume, and restore the ledger as described in docs/kubernetes/recovery.md
     observedGeneration: 3
     reason: Halted
     status: Unknown
@@ -25,13 +27,15 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the daemon is halted, so it neither buys nor sells (LedgerDamaged)
+    message: the agent neither buys nor sells, because its ledger is damaged or incomplete.
+      Keep the volume, and restore the ledger as described in docs/kubernetes/recovery.md
     observedGeneration: 3
     reason: Halted
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the daemon is halted, so it neither buys nor sells (LedgerDamaged)
+    message: the agent neither buys nor sells, because its ledger is damaged or incomplete.
+      Keep the volume, and restore the ledger as described in docs/kubernetes/recovery.md
     observedGeneration: 3
     reason: Halted
     status: "True"

@@ -6,15 +6,15 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
-      See kubectl describe pod eth-usd-strategy-0 -n trading
+    message: the agent gets no trading signals, because its strategy's container can't
+      start (CrashLoopBackOff). See kubectl describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: StrategyDown
     status: "False"
     type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
-      See kubectl describe pod eth-usd-strategy-0 -n trading
+    message: the agent gets no trading signals, because its strategy's container can't
+      start (CrashLoopBackOff). See kubectl describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: StrategyDown
     status: "False"
@@ -27,15 +27,15 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
-      See kubectl describe pod eth-usd-strategy-0 -n trading
+    message: the agent gets no trading signals, because its strategy's container can't
+      start (CrashLoopBackOff). See kubectl describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: StrategyDown
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the daemon is running, but its strategy's container can't start (CrashLoopBackOff).
-      See kubectl describe pod eth-usd-strategy-0 -n trading
+    message: the agent gets no trading signals, because its strategy's container can't
+      start (CrashLoopBackOff). See kubectl describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: StrategyDown
     status: "True"

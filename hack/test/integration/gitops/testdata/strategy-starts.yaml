@@ -6,8 +6,8 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the daemon is running, but its strategy's pod is not ready. See kubectl
-      describe pod eth-usd-strategy-0 -n trading
+    message: the agent gets no trading signals, because its strategy's pod is not
+      ready. See kubectl describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: WaitingForStrategy
     status: "False"
@@ -26,15 +26,15 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the daemon is running, but its strategy's pod is not ready. See kubectl
-      describe pod eth-usd-strategy-0 -n trading
+    message: the agent gets no trading signals, because its strategy's pod is not
+      ready. See kubectl describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: WaitingForStrategy
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the daemon is running, but its strategy's pod is not ready. See kubectl
-      describe pod eth-usd-strategy-0 -n trading
+    message: the agent gets no trading signals, because its strategy's pod is not
+      ready. See kubectl describe pod eth-usd-strategy-0 -n trading
     observedGeneration: 3
     reason: WaitingForStrategy
     status: "True"

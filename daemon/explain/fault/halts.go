@@ -1,0 +1,145 @@
+package fault
+
+// HaltReason is the code for why a daemon is halted. It appears in reports.
+type HaltReason string
+
+// These are the reasons for which a daemon halts. HaltOrdered stands for a halt of the operator, and for
+// any halt that the ledger records. v1alpha1.HaltReport says who has caused it.
+const (
+	HaltOrdered             HaltReason = "HaltOrdered"
+	HaltNoLease             HaltReason = "NoLease"
+	HaltInvalidConfig       HaltReason = "InvalidConfig"
+	HaltUndecodableReport   HaltReason = "UndecodableReport"
+	HaltUndecodableWitness  HaltReason = "UndecodableWitness"
+	HaltUndecodableCommands HaltReason = "UndecodableCommands"
+	HaltLedgerUnreadable    HaltReason = "LedgerUnreadable"
+	HaltLedgerDamaged       HaltReason = "LedgerDamaged"
+	HaltLedgerLocked        HaltReason = "LedgerLocked"
+	HaltReplayDiverged      HaltReason = "ReplayDiverged"
+	HaltLedgerNewOrigin     HaltReason = "LedgerNewOrigin"
+	HaltArchiveUnusable     HaltReason = "ArchiveUnusable"
+	HaltSuperseded          HaltReason = "Superseded"
+	HaltAnotherMarket       HaltReason = "AnotherMarket"
+	HaltAnotherAccount      HaltReason = "AnotherAccount"
+	HaltAnotherSecret       HaltReason = "AnotherSecret"
+	HaltCommandsUnreadable  HaltReason = "CommandsUnreadable"
+	HaltEngineState         HaltReason = "EngineState"
+	HaltVenueFailed         HaltReason = "VenueFailed"
+	HaltVenueUnreachable    HaltReason = "VenueUnreachable"
+	HaltCommitFailed        HaltReason = "CommitFailed"
+	HaltLedgerPoisoned      HaltReason = "LedgerPoisoned"
+	HaltOutcomeMismatch     HaltReason = "OutcomeMismatch"
+	HaltPanicked            HaltReason = "Panicked"
+)
+
+// OfHalt returns the row of a halt. An unknown reason has no cause and no remedy.
+func OfHalt[R ~string](reason R) Row {
+	row := halts[HaltReason(reason)]
+	row.Consequence = Consequence{Clause: "the agent neither buys nor sells", Endangers: true, StopsHeartbeat: true}
+	return row
+}
+
+// halts has the rows of Report.Reason. The daemon reports what ends a halt, because that also depends on the
+// position.
+var halts = map[HaltReason]Row{
+	HaltOrdered: {
+		Cause:  "it is halted",
+		Remedy: "review the reason for the halt",
+	},
+	HaltNoLease: {
+		Cause:  "the daemon can't find its Lease, the Kubernetes lock that lets it trade",
+		Remedy: "find out who has changed the pod or deleted the Lease",
+	},
+	HaltInvalidConfig: {
+		Cause:  "a setting or a Secret is wrong",
+		Remedy: "correct the setting or the Secret",
+	},
+	HaltUndecodableReport: {
+		Cause:  "the daemon can't read the last report on its Lease",
+		Remedy: "find out who has edited the Lease, and undo that edit",
+	},
+	HaltUndecodableWitness: {
+		Cause:  "the daemon can't read the ledger's hash on its Lease",
+		Remedy: "find out who has edited the Lease, and undo that edit",
+	},
+	HaltUndecodableCommands: {
+		Cause:  "the daemon can't read the operator's commands on its Lease",
+		Remedy: "find out who has edited the Lease, and undo that edit",
+	},
+	HaltLedgerUnreadable: {
+		Cause:  "the daemon can't open its ledger",
+		Remedy: "check the disk, and that the daemon's user may write to the ledger's folder",
+	},
+	HaltLedgerDamaged: {
+		Cause:     "its ledger is damaged or incomplete",
+		Remedy:    "keep the volume, and restore the ledger as described in docs/kubernetes/recovery.md",
+		HasHashes: true,
+	},
+	HaltLedgerLocked: {
+		Cause:  "another daemon is using its ledger",
+		Remedy: "stop that daemon",
+	},
+	HaltReplayDiverged: {
+		Cause:     "its ledger has a decision that this daemon would not have made",
+		Remedy:    "keep the volume, and restore the ledger as described in docs/kubernetes/recovery.md",
+		HasHashes: true,
+	},
+	HaltLedgerNewOrigin: {
+		Cause: "its volume holds a different ledger than before",
+		Remedy: "if the old volume is lost, use the command recover. If you have restored a backup, accept it " +
+			"as described in docs/reference/recovery-cases.md",
+		HasHashes: true,
+	},
+	HaltArchiveUnusable: {
+		Cause:  "the daemon can't restore its ledger from the archive",
+		Remedy: "check the object store and the archive's Secret",
+	},
+	HaltSuperseded: {
+		Cause:  "a copy of this agent has taken over elsewhere",
+		Remedy: "make sure that only one copy runs, and delete the other one",
+	},
+	HaltAnotherMarket: {
+		Cause:  "its ledger belongs to another market or venue",
+		Remedy: "set the earlier market and venue again, or give the agent another name",
+	},
+	HaltAnotherAccount: {
+		Cause:  "its ledger seems to belong to another exchange account",
+		Remedy: "put an API key of the ledger's account into the Secret",
+	},
+	HaltAnotherSecret: {
+		Cause:  "its position may be on the account of another Secret",
+		Remedy: "name the earlier Secret again until the position is sold",
+	},
+	HaltCommandsUnreadable: {
+		Cause:  "the daemon can't read the folder of its commands",
+		Remedy: "check the owner and the permissions of that folder",
+	},
+	HaltEngineState: {
+		Cause:  "the daemon can't restore the saved state of its Tau specs",
+		Remedy: "please report this as a bug",
+	},
+	HaltVenueFailed: {
+		Cause:  "the daemon can't use its exchange or wallet",
+		Remedy: "check spec.venue and the key in its Secret",
+	},
+	HaltVenueUnreachable: {
+		Cause:  "the daemon can't check its orders at the exchange",
+		Remedy: "check the network and the API key",
+	},
+	HaltCommitFailed: {
+		Cause:  "the daemon can't write its ledger",
+		Remedy: "repair or enlarge the disk",
+	},
+	HaltLedgerPoisoned: {
+		Cause:  "the daemon can't write its ledger",
+		Remedy: "repair or enlarge the disk",
+	},
+	HaltOutcomeMismatch: {
+		Cause:  "the exchange's report of an order does not match that order",
+		Remedy: "check the exchange's order history, and please report this as a bug",
+	},
+	HaltPanicked: {
+		Cause:  "the daemon has hit an internal error",
+		Remedy: "please report this as a bug",
+	},
+}

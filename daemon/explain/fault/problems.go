@@ -1,0 +1,278 @@
+package fault
+
+import "github.com/taudaemon/taudaemon/daemon/core/reason"
+
+// These are the codes of the problems that package reason does not have.
+const (
+	RestrictedLocation Code = "RestrictedLocation"
+	MarketNotListed    Code = "MarketNotListed"
+	MarketDelisted     Code = "MarketDelisted"
+	VenueUnavailable   Code = "VenueUnavailable"
+	VenueSlow          Code = "VenueSlow"
+	ExitBelowFloor     Code = "ExitBelowFloor"
+	ExitPending        Code = "ExitPending"
+	NodeUnavailable    Code = "NodeUnavailable"
+	AllowanceTooLow    Code = "AllowanceTooLow"
+	GasBalanceLow      Code = "GasBalanceLow"
+	GasTooExpensive    Code = "GasTooExpensive"
+	SaleWouldRevert    Code = "SaleWouldRevert"
+	PoolBelowMarket    Code = "PoolBelowMarket"
+	EditHeld           Code = "EditHeld"
+	StrategyDown       Code = "StrategyDown"
+	SecretUnusable     Code = "SecretUnusable"
+	NoCandles          Code = "NoCandles"
+	DiskLow            Code = "DiskLow"
+	ArchiveFailing     Code = "ArchiveFailing"
+	NotNotifying       Code = "NotNotifying"
+	SignalRefused      Code = "SignalRefused"
+	NotListening       Code = "NotListening"
+
+	// Only a notification has these two. A status shows them in its row of the exchange stop.
+	NoExchangeStop  Code = "NoExchangeStop"
+	StopUnconfirmed Code = "StopUnconfirmed"
+)
+
+// withoutAccount returns the codes, and all that fails while the daemon can't use its account at the venue.
+func withoutAccount(codes ...Code) []Code {
+	return append(codes, reason.OrderUnresolved, ExitPending, reason.BalancesUnknown, reason.PreflightNotPassed,
+		reason.Reconciling)
+}
+
+// problems has the rows of Report.Problems. daemon/report/problem_list.go detects them.
+var problems = map[Code]Row{
+	// The exchange.
+	reason.AnotherAccount: {
+		Consequence: cannotSell,
+		Cause:       "its API key belongs to another account than the position",
+		Remedy:      "put the right API key back, or use flatten --keep-coins if that account is lost",
+		Ends:        ByUser,
+		Block:       Pause,
+		Explains:    withoutAccount(reason.SellNotPermitted, VenueUnavailable, reason.Quarantined),
+		Notify:      AtOnce,
+	},
+	reason.SellNotPermitted: {
+		Consequence: cannotTrade,
+		Cause:       "the exchange refuses its requests",
+		Remedy:      "check the API key and its permissions, or create a new key for this agent alone",
+		Ends:        ByUser,
+		Explains:    withoutAccount(SecretUnusable, VenueUnavailable),
+	},
+	RestrictedLocation: {
+		Consequence: cannotTrade,
+		Cause:       "the exchange does not serve the country of this IP address",
+		Remedy:      "use an exchange that serves your country, and manage any open position manually",
+		Ends:        ByUser,
+		Explains:    withoutAccount(reason.SellNotPermitted, VenueUnavailable, reason.StalePrices, NoCandles),
+		Outage:      Lookalike,
+	},
+	MarketNotListed: {
+		Consequence: Consequence{Clause: "the agent can't trade", StopsHeartbeat: true},
+		Cause:       "an exchange does not list its market",
+		Remedy:      "change the price sources or the market in the manifest",
+		Ends:        ByUser,
+		Explains: []Code{
+			VenueUnavailable, reason.MarketClosed, reason.StalePrices, NoCandles, reason.BalancesUnknown,
+			reason.PreflightNotPassed, reason.Reconciling,
+		},
+		Outage: Lookalike,
+	},
+	MarketDelisted: {
+		Consequence: cannotSell,
+		Cause:       "the exchange no longer lists the market",
+		Remedy: "if the exchange has removed the market for good, end the trade with flatten --keep-coins, " +
+			"and sell or withdraw the coins yourself",
+		Explains: withoutAccount(reason.SellNotPermitted, VenueUnavailable, reason.MarketClosed, reason.StalePrices,
+			NoCandles),
+		Notify: AtOnce,
+		Outage: Lookalike,
+	},
+	VenueUnavailable: {
+		Consequence: cannotTrade,
+		Cause:       "the exchange is unavailable",
+		Remedy:      "if this lasts, check the exchange's status page and your network",
+		// The exchange is often a price source, and the source of the candles.
+		Explains: withoutAccount(VenueSlow, ExitBelowFloor, reason.MarketClosed, reason.StalePrices, NoCandles),
+		Notify:   AtOnce,
+		Outage:   Symptom,
+	},
+	VenueSlow: {
+		Consequence: Consequence{Clause: "a sale takes longer and buys may be skipped", Endangers: true},
+		Cause:       "the exchange is slow",
+		Remedy:      "if this lasts, check the exchange's status page and your network",
+		// A sale that keeps failing is still listed, because slowness alone prevents none.
+		Explains: []Code{reason.OrderUnresolved, reason.BalancesUnknown},
+		Notify:   AtOnce,
+		Outage:   Symptom,
+	},
+
+	// The chain.
+	NodeUnavailable: {
+		Consequence: cannotTrade,
+		Cause:       "the chain's node does not serve it",
+		Remedy:      "if this lasts, check your provider's status and your quota, or set another rpcURL",
+		Explains:    withoutAccount(reason.StalePrices), // The pool may be a price source.
+		Notify:      AtOnce,
+		Outage:      Symptom,
+	},
+	reason.CoinsMissing: {
+		Consequence: cannotSell,
+		Cause:       "coins of the position have left the wallet",
+		Remedy: "return the coins, or end the trade with flatten --keep-coins. If you did not move them, " +
+			"the wallet's key is stolen",
+		Ends:      ByUser,
+		Explains:  []Code{ExitPending},
+		Notify:    AtOnce,
+		OwnDetail: true,
+	},
+	AllowanceTooLow: {
+		Consequence: cannotSwap,
+		Cause:       "the wallet allows the router to spend too little",
+		Remedy:      "raise the allowance with taud allowance",
+		Ends:        ByUser,
+		Explains:    []Code{ExitPending, reason.PreflightNotPassed},
+		Notify:      AtOnce,
+		OwnDetail:   true,
+	},
+	GasBalanceLow: {
+		Consequence: cannotSwap,
+		Cause:       "the wallet can't pay the gas",
+		Remedy:      "send the wallet more of the chain's own coin, such as ETH",
+		Ends:        ByUser,
+		Explains:    []Code{ExitPending, reason.PreflightNotPassed},
+		Notify:      AtOnce,
+		OwnDetail:   true,
+	},
+	GasTooExpensive: {
+		Consequence: cannotTrade,
+		Cause:       "gas costs more than it may pay",
+		Remedy:      "raise spec.venue.uniswapV2.maxGasPriceGwei, or wait for cheaper gas",
+		Explains:    []Code{ExitPending, reason.PreflightNotPassed},
+		Notify:      AtOnce,
+		OwnDetail:   true,
+	},
+	SaleWouldRevert: {
+		Consequence: cannotSell,
+		Cause:       "the token or the pool refuses a sale of the position",
+		Remedy:      "look the token up in a block explorer, because it may be paused or may have blocked the wallet",
+		Explains:    []Code{ExitPending, PoolBelowMarket},
+		Notify:      AtOnce,
+		OwnDetail:   true,
+	},
+	PoolBelowMarket: {
+		Consequence: cannotSell,
+		Cause:       "the pool pays far less than the price sources show",
+		Remedy:      "check the price sources. To accept the pool's price, swap the tokens with a wallet app",
+		Explains:    []Code{ExitPending},
+		Notify:      AtOnce,
+		OwnDetail:   true,
+	},
+
+	// An order. The notifier has its own timer for a sale, so that no other fault hides its failure.
+	ExitBelowFloor: {
+		Consequence: notSold,
+		Cause:       "the exchange bids far less than the other price sources show",
+		Remedy:      "to accept that bid, sell manually at the exchange",
+		Explains:    []Code{ExitPending, BidBelowFloor},
+		Notify:      Never,
+	},
+	reason.OrderUnresolved: {
+		Consequence: cannotTrade,
+		Cause:       "its last order is not confirmed",
+		Remedy:      "if this lasts, look the order up at the exchange or in a block explorer",
+		Block:       Trade,
+		Explains:    []Code{ExitPending},
+		Outage:      SideEffect,
+	},
+	ExitPending: {
+		Consequence: notSold,
+		Cause:       "no sell order has been filled",
+		Remedy:      "the agent keeps trying. Look up what holds up the sale with the command why",
+		Explains:    []Code{BidBelowFloor},
+		Notify:      Never,
+	},
+	NoExchangeStop: {
+		Consequence: Consequence{Clause: "only the daemon guards the position"},
+		Cause:       "the exchange has no working stop order for it",
+		Remedy:      "keep the daemon running, and see the status for the cause",
+	},
+	StopUnconfirmed: {
+		Consequence: Consequence{Clause: "the position may have no stop order"},
+		Cause:       "the exchange does not confirm that the order is still in place",
+		Remedy:      "see the status for the cause, and look the order up at the exchange",
+		Outage:      Symptom,
+	},
+
+	// Prices and signals.
+	reason.StalePrices: {
+		Consequence: Consequence{Clause: "the agent has no price to trade on", Endangers: true, StopsHeartbeat: true},
+		Cause:       "too few sources have a fresh price",
+		Remedy:      "check the network and the price sources in spec.oracle",
+		Notify:      AtOnce,
+		Outage:      Symptom,
+	},
+	StrategyDown: {
+		Consequence: noSignals,
+		Cause:       "its strategy gives no valid response",
+		Remedy:      "check the strategy and its log",
+		Notify:      AtOnce,
+		Outage:      SideEffect,
+	},
+	NoCandles: {
+		Consequence: noSignals,
+		Cause:       "its strategy gets no candles from the exchange",
+		Remedy:      "check the network and spec.strategy.candles",
+		Notify:      AtOnce,
+		Outage:      Symptom,
+	},
+	SignalRefused: {
+		Consequence: Consequence{Clause: "the last webhook had no effect"},
+		Cause:       "the agent could not accept its signal",
+		Remedy:      "correct the sender's message, and send it again",
+		Notify:      AtOnce,
+	},
+
+	// The daemon's own setup.
+	EditHeld: {
+		Consequence: Consequence{Clause: "the agent only guards its position"},
+		Cause:       "an edit of its file can't be applied",
+		Remedy:      "correct the file, and restart the daemon",
+		Ends:        ByUser,
+		Explains:    []Code{reason.ReduceOnly},
+	},
+	SecretUnusable: {
+		Consequence: Consequence{Clause: "the agent may stop working"},
+		Cause:       "a Secret is missing or invalid",
+		Remedy:      "correct that Secret before the daemon restarts",
+		Ends:        ByUser,
+		Explains:    []Code{reason.ReduceOnly},
+	},
+	reason.EngineUnavailable: {
+		Consequence: buysNothing,
+		Cause:       "the Tau binary does not work",
+		Remedy:      "if this lasts, look for the binary's error in the daemon's log",
+	},
+	DiskLow: {
+		Consequence: buysNothing,
+		Cause:       "the ledger's disk is nearly full",
+		Remedy:      "free some space, or enlarge the volume",
+	},
+	ArchiveFailing: {
+		Consequence:  buysNothing,
+		Cause:        "it can't copy its ledger to the archive",
+		Remedy:       "check the object store and the archive's Secret",
+		SameAs:       reason.NotArchived,
+		Outage:       SideEffect,
+		HoldsUpgrade: true,
+	},
+	NotNotifying: {
+		Consequence: Consequence{Clause: "you may miss notifications"},
+		Cause:       "the agent can't reach a receiver or the heartbeat's URL",
+		Remedy:      "check spec.notifications and its Secrets",
+		Outage:      SideEffect,
+	},
+	NotListening: {
+		Consequence: Consequence{Clause: "the agent's dashboard or its webhooks don't work"},
+		Cause:       "the daemon can't open one of its ports",
+		Remedy:      "free that port, or choose another",
+	},
+}
