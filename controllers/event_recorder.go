@@ -14,12 +14,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/cache"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/tools/record/util"
 	"k8s.io/client-go/tools/reference"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
+
+// This file sends the operator's Events.
 
 const (
 	// eventTries and eventRetry are how often, and how far apart, an Event is sent to an API server
@@ -29,6 +32,9 @@ const (
 	eventTimeout = 30 * time.Second
 	// maxQueuedEvents is how many Events of one object may wait. Later ones are dropped.
 	maxQueuedEvents = 100
+	// repeatAfter is how long an Event that only repeats the object's last one is dropped. A reconcile that
+	// is retried would otherwise create a new Event each time.
+	repeatAfter = 30 * time.Minute
 )
 
 // eventRecorder sends the Events of each object one after the other. client-go's recorder sends
@@ -36,6 +42,8 @@ const (
 type eventRecorder struct {
 	client   client.Client
 	instance string
+	// last has the reason, the action and the note of each object's latest Event, by its UID.
+	last *cache.Expiring
 
 	mu sync.Mutex
 	// queues has the unsent Events of each object, oldest first. A queue exists exactly as long as
@@ -44,10 +52,15 @@ type eventRecorder struct {
 }
 
 // NewEventRecorder returns a recorder that creates the Events of each object in the order in which
-// they were recorded. It never makes its caller wait, and merges no Events.
+// they were recorded. It never makes its caller wait. It drops an Event that only repeats the last one.
 func NewEventRecorder(c client.Client) events.EventRecorder {
 	host, _ := os.Hostname() // An Event is valid without the host's name.
-	return &eventRecorder{client: c, instance: FieldOwner + "-" + host, queues: map[types.UID][]*eventsv1.Event{}}
+	return &eventRecorder{
+		client:   c,
+		instance: FieldOwner + "-" + host,
+		last:     cache.NewExpiring(),
+		queues:   map[types.UID][]*eventsv1.Event{},
+	}
 }
 
 // Eventf implements events.EventRecorder. It ignores the related object, which no caller sets.
@@ -75,6 +88,11 @@ func (r *eventRecorder) Eventf(regarding, _ runtime.Object, eventType, reason, a
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	content := [3]string{reason, action, event.Note}
+	if last, known := r.last.Get(object.UID); known && last == content {
+		return
+	}
+	r.last.Set(object.UID, content, repeatAfter)
 	queue, draining := r.queues[object.UID]
 	if len(queue) >= maxQueuedEvents {
 		logDropped(event, errors.New("too many Events wait for the API server"))

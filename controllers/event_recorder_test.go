@@ -48,7 +48,7 @@ func TestEventsOfAnAgentArriveInOrderAndHoldUpNoOtherAgent(t *testing.T) {
 			}
 		}
 		record("eth", "Bought", "Invalid", "Sold", "Burned")
-		record("btc", "Sold")
+		record("btc", "Sold", "Sold") // A repetition is dropped.
 		time.Sleep(2 * eventRetry)
 		record("eth", "Paused")
 		synctest.Wait()
