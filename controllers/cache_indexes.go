@@ -31,8 +31,8 @@ func (k indexKey) ApplyToList(options *client.ListOptions) {
 const (
 	// updating selects the agents whose status shows that they have a rollout slot.
 	updating indexKey = "updating"
-	// updateFailed selects those of them that have become unhealthy.
-	updateFailed indexKey = "update failed"
+	// holdingUp selects those of them whose update has failed, or has brought a fault.
+	holdingUp indexKey = "holding up"
 )
 
 // childOf selects the ConfigMaps, volume claims or StatefulSets with the label of an agent of that name.
@@ -57,8 +57,8 @@ func indexKeys(obj client.Object) []string {
 			string(withAPIKey(obj.Status.APIKeyID)),
 		}
 		hasSlot, failed := showsSlot(obj)
-		if failed {
-			keys = append(keys, string(updateFailed))
+		if failed || hasSlot && obj.Status.Rollout.WaitsFor != "" {
+			keys = append(keys, string(holdingUp))
 		}
 		if hasSlot {
 			keys = append(keys, string(updating))

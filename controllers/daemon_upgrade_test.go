@@ -3,11 +3,14 @@ package controllers
 import (
 	"encoding/json"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
@@ -598,6 +601,72 @@ func TestUpgradeRestartsOnlyAgentsAtRestAFewAtATimeLong(t *testing.T) {
 	if len(restarted) != agents {
 		t.Errorf("all sold: expected all %d agents restarted, found %d", agents, len(restarted))
 	}
+}
+
+// TestReleaseThatCannotSellReachesThreeAgentsLong also runs the command with which the status says that an
+// administrator can pass over an agent.
+func TestReleaseThatCannotSellReachesThreeAgentsLong(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	first := newWorld(t)
+	all := []*world{first, first.neighbour(), first.neighbour(), first.neighbour(), first.neighbour()}
+	for i, w := range all {
+		w.running(plantest.OnKraken(fmt.Sprint("account-", i)))
+	}
+	first.upgradeOperator(nextImage)
+	var upgraded []*world
+	settle := func() {
+		for range 12 {
+			for _, w := range all {
+				w.r = first.r
+				w.pass()
+				if w.playReleaseThatCannotSell() {
+					upgraded = append(upgraded, w)
+				}
+			}
+		}
+	}
+	settle()
+	if len(upgraded) != plan.AgentsAtOnce {
+		t.Fatalf("expected the release on %d agents, found %d", plan.AgentsAtOnce, len(upgraded))
+	}
+	waiting := all[slices.IndexFunc(all, func(w *world) bool { return !slices.Contains(upgraded, w) })]
+	message := meta.FindStatusCondition(waiting.resource().Status.Conditions, v1alpha1.ConditionUpToDate).Message
+	command := regexp.MustCompile(`SellNotPermitted.*kubectl patch taudaemon (\S+) -n (\S+) --subresource=status ` +
+		`--type=merge -p '(.*)'$`).FindStringSubmatch(message)
+	if command == nil {
+		t.Fatalf("expected the problem and a way to pass over its agent, found %q", message)
+	}
+	holder := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Name: command[1], Namespace: command[2]}}
+	first.must(first.c.Status().Patch(t.Context(), holder, client.RawPatch(types.MergePatchType, []byte(command[3]))))
+	settle()
+	if len(upgraded) != plan.AgentsAtOnce+1 {
+		t.Errorf("expected the release on one more agent, found %d in all", len(upgraded))
+	}
+}
+
+// playReleaseThatCannotSell takes the next step of the kubelet or the daemon. It reports whether it has
+// started a new pod. The new daemon is healthy at first, and finds its fault with its first probe.
+func (w *world) playReleaseThatCannotSell() (started bool) {
+	orders, _ := w.commands()
+	said := &v1alpha1.Report{}
+	w.must(json.Unmarshal([]byte(w.lease().Annotations[v1alpha1.AnnotationReport]), said))
+	switch {
+	case w.pod().DeletionTimestamp != nil:
+		w.endPod()
+		w.pass()
+		next := w.goodReport(w.startPod())
+		next.Epoch = said.Epoch + 1
+		next.Probing = true
+		w.report(next)
+		return true
+	case said.Probing:
+		said.Probing = false
+		said.Problems = []v1alpha1.Problem{{Code: "SellNotPermitted", Since: said.Time(), NeedsFix: true}}
+	}
+	said.ReduceOnly = orders.ReduceOnly
+	w.report(said)
+	return false
 }
 
 // holding starts an agent that holds a position.

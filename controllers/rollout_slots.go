@@ -46,28 +46,42 @@ func (r *TauDaemonReconciler) observeRolloutSlot(ctx context.Context, o *plan.Ob
 		r.slots.release(key)
 		return nil
 	}
-	// Most agents of a fleet find every slot taken. They need only know whether the rollout is paused.
+	// Most agents of a fleet find every slot taken. They need only know which agents hold the rollout up.
 	full := r.slots.takenByOthers(key)
 	selected := updating
 	if full {
-		selected = updateFailed
+		selected = holdingUp
 	}
 	all := &v1alpha1.TauDaemonList{}
 	if err := r.Client.List(ctx, all, selected, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list TauDaemons for the rollout: %w", err)
 	}
 	if full {
-		o.NoSlot = cmp.Or(pausedBy(key, all.Items), noFreeSlot)
+		o.NoSlot = cmp.Or(pausedBy(key, all.Items), noFreeSlot(all.Items))
 	} else {
 		o.NoSlot = r.slots.acquire(key, all.Items)
 	}
 	return nil
 }
 
-var noFreeSlot = &plan.Problem{
-	Reason: plan.ReasonWaitingForRolloutSlot,
-	Message: fmt.Sprintf("the update to a new version of the daemon waits its turn; %d agents update at a time",
-		plan.AgentsAtOnce),
+// noFreeSlot returns why an agent waits while all slots are taken. It names the first of the agents that keep
+// their slots for a fault, in an order that does not change between reconciles.
+func noFreeSlot(all []v1alpha1.TauDaemon) *plan.Problem {
+	message := fmt.Sprintf("the update to a new version of the daemon waits its turn; %d agents update at a time",
+		plan.AgentsAtOnce)
+	var first *v1alpha1.TauDaemon
+	name := func(td *v1alpha1.TauDaemon) string { return client.ObjectKeyFromObject(td).String() }
+	for i := range all {
+		td := &all[i]
+		if has, _ := showsSlot(td); has && td.Status.Rollout.WaitsFor != "" && (first == nil || name(td) < name(first)) {
+			first = td
+		}
+	}
+	if first != nil {
+		message += fmt.Sprintf(". TauDaemon %s keeps its slot, because it has had the problem %s since its update. %s",
+			name(first), first.Status.Rollout.WaitsFor, plan.PassOver(first))
+	}
+	return &plan.Problem{Reason: plan.ReasonWaitingForRolloutSlot, Message: message}
 }
 
 // takenByOthers reports whether this operator has given all slots to other agents.
@@ -92,8 +106,8 @@ func pausedBy(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Problem 
 			return &plan.Problem{
 				Reason: plan.ReasonUpdateStopped,
 				Message: fmt.Sprintf("the update to a new version of the daemon is paused, because TauDaemon %s "+
-					"became unhealthy on that version. Set the operator's --taud-image to a working version, or "+
-					"stop that agent to let the update continue", other),
+					"became unhealthy on that version. Set the operator's --taud-image to a working version. %s",
+					other, plan.PassOver(&all[i])),
 			}
 		}
 	}
@@ -119,7 +133,7 @@ func (u *rolloutSlots) acquire(key types.NamespacedName, all []v1alpha1.TauDaemo
 	}
 	delete(others, key)
 	if len(others) >= plan.AgentsAtOnce {
-		return noFreeSlot
+		return noFreeSlot(all)
 	}
 	if u.of == nil {
 		u.of = map[types.NamespacedName]bool{}

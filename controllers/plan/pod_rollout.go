@@ -20,7 +20,8 @@ import (
 // pod also installs a new version that was waiting.
 //
 // A new version rolls out to AgentsAtOnce agents at a time. If one becomes unhealthy with it, the
-// others keep their version, however long they have waited. Before a pod is deleted, its daemon is
+// others keep their version, however long they have waited. An agent that can't sell since its update
+// keeps its slot: see controllers/status/rollout.go. Before a pod is deleted, its daemon is
 // set to reduce-only. A flat daemon must first acknowledge that in a report, except after an edit.
 //
 // The next pod also has the new template in these cases:
@@ -62,6 +63,14 @@ var OutdatedCRD = &Problem{ReasonOutdatedCRD,
 	"the CRD taudaemons.taudaemon.io is older than the operator, so a part of the status can't be stored. " +
 		"The agent keeps running, but is not upgraded. Apply the CRDs of the operator's version with " +
 		"kubectl apply --server-side -k config/crd"}
+
+// PassOver returns the sentence that tells an administrator how to free the rollout slot of an agent. It
+// patches the status, which an editor of TauDaemons may not write, and leaves the agent running.
+func PassOver(td *v1alpha1.TauDaemon) string {
+	return fmt.Sprintf("If the new version is not the cause, an administrator can pass over that agent with "+
+		`kubectl patch taudaemon %s -n %s --subresource=status --type=merge -p '{"status":{"rollout":null}}'`,
+		td.Name, td.Namespace)
+}
 
 // ChooseWanted sets o.Wanted to nil if it violates the RiskPolicy, or is a Live template whose specs
 // are unproven. As with an invalid spec, the running pod then stays, and is recreated unchanged after
@@ -132,13 +141,14 @@ func (o *Observed) NewVersion() bool {
 }
 
 // WhyNotInterrupt returns why the agent's state postpones an upgrade, or nil. An agent whose last
-// update failed does not wait, because the new version may fix it. Neither does one whose
+// update failed or brought a fault does not wait, because the new version may fix it. Neither does one whose
 // pod can't start, because the approved template has lost its ConfigMap.
 func (o *Observed) WhyNotInterrupt() *Problem {
 	why := o.SoleGuard()
 	end := o.WantedSince().Add(LongestWait)
 	cannotStart := o.Approved() == nil && PodFailure(o.Pod) != ""
-	if why == "" || !o.Now.Before(end) || o.Rollout().Phase == v1alpha1.RolloutFailed || cannotStart {
+	mayFix := o.Rollout().Phase == v1alpha1.RolloutFailed || o.Rollout().WaitsFor != ""
+	if why == "" || !o.Now.Before(end) || mayFix || cannotStart {
 		return nil
 	}
 	return &Problem{ReasonHoldsPosition,

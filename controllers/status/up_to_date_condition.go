@@ -122,6 +122,14 @@ func progressing(v view) (string, string, bool) {
 	if failure := updateFailure(v.o); failure != "" {
 		return plan.ReasonUpdateFailed, failure, true
 	}
+	if code := newFault(v.o); code != "" {
+		return plan.ReasonUpdating, fmt.Sprintf("the agent keeps its rollout slot, because it has had the problem %s "+
+			"since its update. The slot is free once that problem ends. %s",
+			code, plan.PassOver(v.o.TauDaemon)), true
+	}
+	if r := v.o.ReportState.Current(); r != nil && r.Healthy {
+		return plan.ReasonUpdating, "waiting for the new version of the daemon to check that it can sell", true
+	}
 	return plan.ReasonUpdating, "waiting for the new version of the daemon to report that it is healthy", true
 }
 
