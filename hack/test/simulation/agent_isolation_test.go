@@ -138,7 +138,7 @@ func (s *siblings) start(text string) {
 		},
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	machine := config.Machine{Listen: takenAddress, SegmentBytes: segmentBytes}
+	machine := config.Machine{Listen: pageAddress, SegmentBytes: segmentBytes}
 	run := task.Async(func() error { return portfolio.Run(ctx, machine, options) })
 	s.stop = func() error {
 		cancel()

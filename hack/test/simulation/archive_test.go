@@ -22,9 +22,9 @@ import (
 	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
-	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 )
@@ -388,7 +388,7 @@ func TestOfTwoDaemonsOnOneArchiveOneBuys(t *testing.T) {
 			if halt := stop(); halt != "" {
 				t.Errorf("%s: expected the second daemon to run, found %s", events, halt)
 			}
-			if len(w.halts) != 1 || w.halts[0].Reason != loop.HaltSuperseded {
+			if len(w.halts) != 1 || w.halts[0].Reason != fault.HaltSuperseded {
 				t.Errorf("%s: expected the first daemon to be superseded, found %v", events, w.halts)
 			}
 		})

@@ -81,7 +81,7 @@ func (w *world) supervise() {
 func (w *world) configure(home string) *config.Config {
 	machine := config.Machine{
 		DataDir: filepath.Join(home, "data"), LedgerDir: filepath.Join(home, "data", "ledger"),
-		SecretsDir: filepath.Join(home, "secrets"), Listen: takenAddress, SegmentBytes: segmentBytes,
+		SecretsDir: filepath.Join(home, "secrets"), Listen: pageAddress, SegmentBytes: segmentBytes,
 	}
 	c := configtest.New(w.t, machine, w.manifest...)
 	if w.has("flaky") {

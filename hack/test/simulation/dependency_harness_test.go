@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -32,6 +33,8 @@ type dependencyRun struct {
 	statusOf    map[string]int
 	readOnlyKey bool
 	failsOrders bool
+	delisted    bool
+	portTaken   bool
 	// otherAccount is that of otherAPIKey.
 	otherAccount exchange
 }
@@ -76,6 +79,11 @@ func (r *dependencyRun) writeKey(path, value string) {
 
 func (r *dependencyRun) killStrategy() { r.deadHost = strategyHost }
 
+func (r *dependencyRun) delist() {
+	clear(r.until)
+	r.delisted = true
+}
+
 // repair ends every fault.
 func (r *dependencyRun) repair() {
 	clear(r.until)
@@ -83,6 +91,8 @@ func (r *dependencyRun) repair() {
 	r.deadHost = ""
 	r.readOnlyKey = false
 	r.failsOrders = false
+	r.delisted = false
+	r.portTaken = false
 	r.basis = 0
 	check(os.Unsetenv("TAU_DOUBLE_FAULT"))
 	check(os.RemoveAll(r.dir + "/secrets/exchange/allowed-hosts"))
@@ -92,7 +102,7 @@ func (r *dependencyRun) repair() {
 		r.chain().repair()
 	}
 	for path, value := range map[string]string{
-		"inbox/token": inboxToken, "hook/notify-url": "https://hook.example/events",
+		"inbox/token": inboxToken, "hook/notify-url": "https://" + secondHook,
 		"strategy/token": inboxToken, "strategy/allowed-hosts": strategyHost,
 		"source/token": inboxToken, "source/allowed-hosts": "a.example",
 	} {
@@ -103,11 +113,17 @@ func (r *dependencyRun) repair() {
 // serve is world.intercept.
 func (r *dependencyRun) serve(rw http.ResponseWriter, request *http.Request, body []byte) bool {
 	unauthorized := strings.Contains(request.Header.Get("Authorization")+request.URL.Path, wrongValue)
+	failure := cmp.Or(r.statusOf[request.Host], r.statusOf[request.Host+request.URL.Path])
+	parameters := request.URL.RawQuery + string(body)
 	switch {
 	case request.Host == r.deadHost: // on a connection that was already open
 		panic(http.ErrAbortHandler)
-	case r.statusOf[request.Host] != 0:
-		rw.WriteHeader(r.statusOf[request.Host])
+	case failure != 0:
+		rw.WriteHeader(failure)
+	case r.delisted && strings.Contains(parameters, "symbol="):
+		http.Error(rw, `{"code": -1121, "msg": "Invalid symbol."}`, http.StatusBadRequest)
+	case r.delisted && strings.Contains(parameters, "pair="):
+		fmt.Fprint(rw, `{"error": ["EQuery:Unknown asset pair"]}`)
 	case unauthorized && request.Host == storeHost:
 		http.Error(rw, "<Error><Code>InvalidAccessKeyId</Code></Error>", http.StatusForbidden)
 	case unauthorized:
@@ -155,7 +171,9 @@ func (r *dependencyRun) serveFaultyKey(rw http.ResponseWriter, request *http.Req
 // bind is httpx.Bind. A daemon that can't use its configuration asks for the default port.
 func (r *dependencyRun) bind(ctx context.Context, network, address string) (net.Listener, error) {
 	if address != inboxAddress {
-		address = takenAddress
+		address = pageAddress
+	} else if r.portTaken {
+		return nil, syscall.EADDRINUSE
 	}
 	return r.ports.bind(ctx, network, address)
 }

@@ -28,6 +28,8 @@ type operatorView struct {
 	warnings []string
 	// intervention describes the last plan that would sell, or restart the daemon.
 	intervention string
+	// replaced is the boot ID of the daemon before an upgrade. Its last report frees no rollout slot.
+	replaced string
 }
 
 func newOperatorView(t *testing.T, hasArchive bool) *operatorView {
@@ -65,7 +67,16 @@ func (v *operatorView) reconcile(lease *coordinationv1.Lease) {
 			v.warnings = append(v.warnings, event.Reason)
 		}
 	}
+	if r.BootID == v.replaced { // A real upgrade has another pod, for which that report does not count.
+		next.Rollout = v.status().Rollout
+	}
 	*v.status() = *next
+}
+
+// upgrade makes the next daemon a new version, so that any fault of that daemon counts against the release.
+func (v *operatorView) upgrade() {
+	v.status().Rollout.Phase = v1alpha1.RolloutUpdating
+	v.replaced = v.observed.ReportState.Current().BootID
 }
 
 func (v *operatorView) is(condition string) bool {

@@ -1,7 +1,9 @@
 package simulation
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"regexp"
@@ -51,6 +53,7 @@ type dependencyCase struct {
 }
 
 func (c dependencyCase) holds() bool { return c.moment != whileFlat && c.moment != flatRestarts }
+func (c dependencyCase) flat() bool  { return !c.holds() }
 func (c dependencyCase) restarts() bool {
 	return c.moment == flatRestarts || c.moment == holderRestarts
 }
@@ -175,7 +178,7 @@ func (c dependencyCase) run(t *testing.T) []string {
 	if c.venue == chainVenue {
 		setUp.traits = []string{"cluster", blockTraits[c.blockTime]}
 	}
-	setUp.more = []string{c.fault.spec, "strategy: {silentTicks: 0}"}
+	setUp.more = []string{ownerSpec, c.fault.spec, "strategy: {silentTicks: 0}"}
 	if c.daily() && c.fault.spec != pushedSpec {
 		setUp.more = append(setUp.more, candlesSpec)
 	}
@@ -205,7 +208,7 @@ func (r *dependencyRun) screens() (screens []statusScreen, codes []string) {
 			Problems []struct{ Code, Message, Detail string }
 		}
 	}
-	if response := r.callDaemon(http.MethodGet, takenAddress+"/statusz", ""); len(response) > 0 {
+	if response := r.callDaemon(http.MethodGet, pageAddress+"/statusz", ""); len(response) > 0 {
 		check(json.Unmarshal(response, &s))
 		check(json.Unmarshal(response, &listed))
 	}
@@ -229,9 +232,11 @@ func (r *dependencyRun) breakAndRepair() error {
 	}
 	r.logf("THE FAULT BEGINS")
 	r.operator.warnings = nil
+	r.owner = owner{}
 	c.fault.begin(r)
 	if c.restarts() {
 		r.stop()
+		r.operator.upgrade()
 	}
 	if c.hitsStop() {
 		r.move(-700) // past the limit of the exchange stop
@@ -241,6 +246,9 @@ func (r *dependencyRun) breakAndRepair() error {
 		if err := r.judgeAt(at); err != nil {
 			return fmt.Errorf("%v after the fault began: %w", at, err)
 		}
+		if at == faultChanges && c.fault.then != nil {
+			c.fault.then(r)
+		}
 		if at == c.length {
 			r.logf("THE REPAIR")
 			r.repair()
@@ -249,7 +257,8 @@ func (r *dependencyRun) breakAndRepair() error {
 			r.stop()
 		}
 	}
-	if err := r.expectGreen(c.holds() && !c.hitsStop() && (r.holding() || !c.fault.halts)); err != nil {
+	holds := c.holds() && !c.hitsStop() && (r.holding() || !c.fault.halts)
+	if err := cmp.Or(r.expectGreen(holds), r.judgeOwnerAfterRepair()); err != nil {
 		return fmt.Errorf("%v after the repair: %w", noticeTime, err)
 	}
 	return nil
@@ -264,7 +273,11 @@ func (r *dependencyRun) judgeAt(at time.Duration) error {
 		return fmt.Errorf("expected the operator to leave the daemon alone, found %s", r.operator.intervention)
 	case !c.fault.mustFix && !starting && !r.operator.is(v1alpha1.ConditionReady):
 		return fmt.Errorf("expected an outage not to change Ready, found %+v", r.operator.screen())
-	case at < noticeTime || at > c.length:
+	case c.restarts() && c.fault.holdsSlot && at <= c.length && r.operator.status().Rollout.Phase == "":
+		return errors.New("expected the agent to keep its rollout slot, found it free")
+	case c.restarts() && at == c.length+noticeTime && r.operator.status().Rollout.Phase != "":
+		return fmt.Errorf("expected the repair to free the rollout slot, found %+v", r.operator.status().Rollout)
+	case at < noticeTime || at > c.length, c.fault.then != nil && at < faultChanges+noticeTime:
 		return nil
 	}
 	screens, codes := r.screens()
@@ -282,7 +295,8 @@ func (r *dependencyRun) judgeAt(at time.Duration) error {
 			return fmt.Errorf("expected Stalled to be %t, found %+v", c.fault.mustFix, s)
 		}
 	}
-	return expect(len(codes) <= 1, "expected a cause without its symptoms, found %q", codes)
+	return cmp.Or(expect(len(codes) <= 1, "expected a cause without its symptoms, found %q", codes),
+		r.judgeOwnerDuringFault(at))
 }
 
 // expectGreen also checks the position. The strategy buys only once, so that shows any needless sale.

@@ -161,7 +161,7 @@ func (d *disagreement) call(method, url, body string) []byte {
 
 func (d *disagreement) readStatus() {
 	d.shown = report.Status{}
-	if response := d.call(http.MethodGet, takenAddress+"/statusz", ""); len(response) > 0 {
+	if response := d.call(http.MethodGet, pageAddress+"/statusz", ""); len(response) > 0 {
 		check(json.Unmarshal(response, &d.shown))
 	}
 }

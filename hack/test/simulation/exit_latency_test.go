@@ -180,7 +180,7 @@ func TestCheckPrintsTheRequestsThatAnAgentSendsLong(t *testing.T) {
 			runtime.GC() // as in runWith
 			runtime.GC()
 			synctest.Test(t, func(t *testing.T) {
-				h := newHolder(t, c.venue, takenAddress, down, c.spec, "risk: {maxPositionTicks: 1000}")
+				h := newHolder(t, c.venue, pageAddress, down, c.spec, "risk: {maxPositionTicks: 1000}")
 				if h.feeds[c.venue] == nil {
 					h.feeds[c.venue] = streamtest.New(c.venue, "ETH/USD", 2000*fixed.One, 2000*fixed.One+spread)
 				}

@@ -128,7 +128,7 @@ func (f *fleet) pass(d time.Duration) {
 func (f *fleet) options(dir string, n int) agent.Options {
 	resource := configtest.Resource(configtest.Manifest(fleetSpec))
 	resource.Name = fmt.Sprint("agent-", n)
-	machine := config.Machine{DataDir: dir, Listen: takenAddress, SegmentBytes: segmentBytes}
+	machine := config.Machine{DataDir: dir, Listen: pageAddress, SegmentBytes: segmentBytes}
 	c := must(config.New(resource, machine.WithDefaults(dir), agentspec.Origin{}))
 	for _, source := range c.Oracle.Sources {
 		source.HTTP.URL = strings.Replace(source.HTTP.URL, "https:", "http:", 1)

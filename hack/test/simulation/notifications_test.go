@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -21,6 +22,7 @@ type owner struct {
 	events     []string // each with its reason, if any
 	texts      []string
 	heartbeats int
+	lastBeat   time.Time
 }
 
 func (w *world) serveHook(r *http.Request, body []byte) {
@@ -29,6 +31,7 @@ func (w *world) serveHook(r *http.Request, body []byte) {
 		w.wait(r.Context().Done())
 	case "GET /heartbeat":
 		w.owner.heartbeats++
+		w.owner.lastBeat = time.Now()
 	case "POST /events":
 		var n notify.Notification
 		check(json.Unmarshal(body, &n))

@@ -246,7 +246,7 @@ func (a *portfolioWorld) start(coins ...string) {
 	o.Host.Log = a
 	o.Host.WrapLedger = func(l loop.Ledger) loop.Ledger { return mortalLedger{l, p} }
 	m := a.machine
-	m.Listen = takenAddress
+	m.Listen = pageAddress
 	a.running.Go(func() {
 		defer p.kill()
 		if err := portfolio.Run(ctx, m, o); err != nil && !p.dead() {

@@ -3,6 +3,7 @@
 package simulation
 
 import (
+	"context"
 	"crypto/x509"
 	"flag"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
 	"github.com/taudaemon/taudaemon/hack/test/harness/losstest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -33,17 +35,15 @@ const (
 	longSeeds  = 340
 )
 
-// takenAddress is where the daemon tries to listen. It must fail, because waiting on a real socket
-// stops virtual time.
-var takenAddress string
+// pageAddress is where the daemon listens.
+const pageAddress = "127.0.0.1:8080"
 
 func TestMain(m *testing.M) {
 	if double.Asked() {
 		double.Main()
 	}
-	taken := must(net.Listen("tcp", "127.0.0.1:0"))
-	defer taken.Close()
-	takenAddress = taken.Addr().String()
+	// Waiting on a real socket would stop virtual time.
+	httpx.Bind = func(context.Context, string, string) (net.Listener, error) { return newListener(), nil }
 	roots := x509.NewCertPool()
 	roots.AddCert(certificate.Leaf)
 	x509.SetFallbackRoots(roots)

@@ -19,6 +19,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -47,7 +48,7 @@ func (k keyring) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 // startStandby runs a second daemon on an empty volume, with some files of its Secrets replaced, and
 // with its configuration edited. stop ends it, and returns the reason if it has exited with a halt.
 // The invariants do not see its records.
-func (w *world) startStandby(secrets map[string]string, edits ...func(*config.Config)) (stop func() loop.HaltReason) {
+func (w *world) startStandby(secrets map[string]string, edits ...func(*config.Config)) (stop func() fault.HaltReason) {
 	disconnect := w.connectOutsider()
 	home := filepath.Join(w.dir, "standby")
 	w.writeSecrets(home, otherStoreHost)
@@ -73,7 +74,7 @@ func (w *world) startStandby(secrets map[string]string, edits ...func(*config.Co
 			w.t.Errorf("the second daemon: %v", err)
 		}
 	}()
-	return func() loop.HaltReason {
+	return func() fault.HaltReason {
 		defer disconnect()
 		cancel()
 		w.wait(done)
@@ -130,20 +131,20 @@ func (w *world) addKeys() exchange {
 func TestRestoreNeedsTheLedgersAccountLong(t *testing.T) {
 	tier.Long(t)
 	type outcome struct {
-		Original, Second loop.HaltReason
+		Original, Second fault.HaltReason
 		Orders           string
 	}
 	for _, c := range []struct {
 		venue, events, key string
 		want               outcome
 	}{
-		{"kraken", "hold", foreignKey, outcome{"", loop.HaltAnotherAccount, "buy"}},
-		{"binance", "hold", foreignKey, outcome{"", loop.HaltAnotherAccount, "buy"}},
-		{"binance", "want=flat wait=2s", foreignKey, outcome{"", loop.HaltAnotherAccount, ""}},
-		{"kraken stop", "hold", foreignKey, outcome{"", loop.HaltAnotherAccount, "buy sell"}},
-		{"kraken stop", "hold", rotatedKey, outcome{loop.HaltSuperseded, "", "buy sell"}},
-		{"kraken", "hold", rotatedKey, outcome{loop.HaltSuperseded, "", "buy"}},
-		{"binance", "hold", rotatedKey, outcome{loop.HaltSuperseded, "", "buy"}},
+		{"kraken", "hold", foreignKey, outcome{"", fault.HaltAnotherAccount, "buy"}},
+		{"binance", "hold", foreignKey, outcome{"", fault.HaltAnotherAccount, "buy"}},
+		{"binance", "want=flat wait=2s", foreignKey, outcome{"", fault.HaltAnotherAccount, ""}},
+		{"kraken stop", "hold", foreignKey, outcome{"", fault.HaltAnotherAccount, "buy sell"}},
+		{"kraken stop", "hold", rotatedKey, outcome{fault.HaltSuperseded, "", "buy sell"}},
+		{"kraken", "hold", rotatedKey, outcome{fault.HaltSuperseded, "", "buy"}},
+		{"binance", "hold", rotatedKey, outcome{fault.HaltSuperseded, "", "buy"}},
 	} {
 		var got outcome
 		script := strings.Replace(c.venue+" ", " ", " 5s ", 1) + "archive foreign: " + c.events
@@ -282,7 +283,7 @@ func TestOriginalContinuesAfterAStandbyThatNeverReportedLong(t *testing.T) {
 
 func TestRemovedArchiveSkipsNoCheckOfTheAccountLong(t *testing.T) {
 	tier.Long(t)
-	var got []loop.HaltReason
+	var got []fault.HaltReason
 	runWith(t, must(parse("kraken 5s archive foreign: hold")), nil, func(w *world) {
 		w.finished = true
 		w.addKeys()
@@ -293,7 +294,7 @@ func TestRemovedArchiveSkipsNoCheckOfTheAccountLong(t *testing.T) {
 			got = append(got, stop())
 		}
 	})
-	if diff := cmp.Diff([]loop.HaltReason{loop.HaltAnotherAccount, loop.HaltAnotherAccount}, got); diff != "" {
+	if diff := cmp.Diff([]fault.HaltReason{fault.HaltAnotherAccount, fault.HaltAnotherAccount}, got); diff != "" {
 		t.Errorf("halts with and without the archive (-want +got):\n%s", diff)
 	}
 }

@@ -76,7 +76,7 @@ func (c *trial) drawChain(r *rand.Rand) {
 	if trait := blockTraits[pick(r, blockTimes...)]; trait != "" {
 		c.options = append(c.options, trait)
 	}
-	c.faults = slices.DeleteFunc(c.faults, func(f fault) bool { return f.name == "ticker" })
+	c.faults = slices.DeleteFunc(c.faults, func(f swarmFault) bool { return f.name == "ticker" })
 	for _, field := range slices.Sorted(maps.Keys(chainValues)) {
 		if chance(r, 20) {
 			c.settings = append(c.settings, setting{field, pick(r, jsonItems(chainValues[field].usual)...)})
@@ -93,8 +93,8 @@ func drawSlowTrial(t *testing.T, seed uint64) trial {
 	c := drawTrial(t, seed)
 	r := rand.New(rand.NewPCG(seed, 12))
 	delay := drawDelay(r)
-	c.faults = slices.DeleteFunc(c.faults, func(f fault) bool { return seed%2 == 0 || f.name == "far" })
-	c.faults = append(c.faults, fault{"delay", noSource, delay})
+	c.faults = slices.DeleteFunc(c.faults, func(f swarmFault) bool { return seed%2 == 0 || f.name == "far" })
+	c.faults = append(c.faults, swarmFault{"delay", noSource, delay})
 	if chance(r, 12) && !c.hasFault("crash", "restart") {
 		c.faults = append(c.faults, must(parseFault(pick(r, "restart", "crash=clean"))))
 	}

@@ -193,13 +193,13 @@ func (s *swarmWorld) tickerBid() fixed.Value {
 }
 
 // sourceFault returns the fault of source n that is in force, or the zero value.
-func (s *swarmWorld) sourceFault(n int) fault {
+func (s *swarmWorld) sourceFault(n int) swarmFault {
 	for _, f := range s.trial.faults {
 		if f.source == n && !s.faultsBegan.IsZero() {
 			return f
 		}
 	}
-	return fault{}
+	return swarmFault{}
 }
 
 // sourcePrice returns the bid of source n, or 0 if it gives none. True sources are a basis point
@@ -271,7 +271,7 @@ func (s *swarmWorld) noteLease() {
 		return
 	}
 	var status struct{ LeaseMarginMs int64 }
-	response := s.callDaemon(http.MethodGet, takenAddress+"/statusz", "")
+	response := s.callDaemon(http.MethodGet, pageAddress+"/statusz", "")
 	s.leaseLost = json.Unmarshal(response, &status) == nil && status.LeaseMarginMs == 0
 }
 
@@ -385,7 +385,7 @@ type blockers struct {
 
 func (s *swarmWorld) blockers() blockers {
 	var status struct{ Report blockers }
-	if response := s.callDaemon(http.MethodGet, takenAddress+"/statusz", ""); len(response) > 0 {
+	if response := s.callDaemon(http.MethodGet, pageAddress+"/statusz", ""); len(response) > 0 {
 		s.logf("STATUS %s", response)
 		check(json.Unmarshal(response, &status))
 	}

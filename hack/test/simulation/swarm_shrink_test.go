@@ -23,7 +23,7 @@ func shrinkTrial(c trial, fails func(trial) bool) trial {
 		try(func(c *trial) { c.sources = strings.Repeat("p", len(c.sources)) })
 		shorten(c.settings, func(less []setting) bool { return try(func(c *trial) { c.settings = less }) })
 		shorten(c.options, func(less []string) bool { return try(func(c *trial) { c.options = less }) })
-		shorten(c.faults, func(less []fault) bool { return try(func(c *trial) { c.faults = less }) })
+		shorten(c.faults, func(less []swarmFault) bool { return try(func(c *trial) { c.faults = less }) })
 		for n := len(c.sources) - 1; n >= 0 && len(c.sources) > 1; n-- {
 			try(func(c *trial) { c.removeSource(n) })
 		}
@@ -36,7 +36,7 @@ func shrinkTrial(c trial, fails func(trial) bool) trial {
 // removeSource removes source n and its faults.
 func (c *trial) removeSource(n int) {
 	c.sources = c.sources[:n] + c.sources[n+1:]
-	c.faults = slices.DeleteFunc(slices.Clone(c.faults), func(f fault) bool { return f.source == n })
+	c.faults = slices.DeleteFunc(slices.Clone(c.faults), func(f swarmFault) bool { return f.source == n })
 	for i := range c.faults {
 		if c.faults[i].source > n {
 			c.faults[i].source--
@@ -65,7 +65,7 @@ func TestSwarmShrinkKeepsOnlyWhatFails(t *testing.T) {
 	c := must(parseTrial("kraken KCt gap flatten second policy; down@1 stuck@2 silence; " +
 		"oracle.maxAge=10s; risk.stopLossBps=300"))
 	got := shrinkTrial(c, func(simpler trial) bool {
-		stuck := slices.ContainsFunc(simpler.faults, func(f fault) bool { return f.name == "stuck" })
+		stuck := slices.ContainsFunc(simpler.faults, func(f swarmFault) bool { return f.name == "stuck" })
 		return stuck && simpler.move == "gap" && simpler.value("risk.stopLossBps") != ""
 	})
 	if want := "kraken p gap none; stuck@0; risk.stopLossBps=300"; got.String() != want {

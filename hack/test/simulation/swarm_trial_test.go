@@ -24,7 +24,7 @@ type trial struct {
 	// exit is how a sale is requested during the move: not at all, by a flatten, or by a flat.
 	exit     string
 	options  []string
-	faults   []fault
+	faults   []swarmFault
 	settings []setting
 }
 
@@ -84,8 +84,8 @@ var jsonSources = map[byte]jsonSource{
 // jsonSourceNames has the name of a JSON source for each position in trial.sources.
 const jsonSourceNames = "abcde"
 
-// fault is something that goes wrong. Its text is NAME@SOURCE=ARG, where only the name is required.
-type fault struct {
+// swarmFault is something that goes wrong. Its text is NAME@SOURCE=ARG, where only the name is required.
+type swarmFault struct {
 	name string
 	// source is a position in trial.sources, or noSource.
 	source int
@@ -110,13 +110,13 @@ func (c trial) value(field string) string {
 }
 
 // fault returns the first fault that has one of the names, and is not a fault of a source.
-func (c trial) fault(names ...string) (f fault, found bool) {
+func (c trial) fault(names ...string) (f swarmFault, found bool) {
 	for _, f := range c.faults {
 		if f.source == noSource && slices.Contains(names, f.name) {
 			return f, true
 		}
 	}
-	return fault{}, false
+	return swarmFault{}, false
 }
 
 func (c trial) hasFault(names ...string) bool {
@@ -125,7 +125,7 @@ func (c trial) hasFault(names ...string) bool {
 }
 
 func (c trial) hasFaultySource() bool {
-	return slices.ContainsFunc(c.faults, func(f fault) bool { return f.source != noSource })
+	return slices.ContainsFunc(c.faults, func(f swarmFault) bool { return f.source != noSource })
 }
 
 // simulatedVenue returns the key in venues of the exchange that serves the trial.
@@ -188,7 +188,7 @@ func (c trial) sourcesSpec() string {
 		strings.Join(exchanges, ", "), strings.Join(sources, ", "))
 }
 
-func (f fault) String() string {
+func (f swarmFault) String() string {
 	text := f.name
 	if f.source != noSource {
 		text += "@" + strconv.Itoa(f.source)
@@ -218,15 +218,15 @@ func (c trial) command() string {
 }
 
 // parseFault is the inverse of fault.String.
-func parseFault(text string) (fault, error) {
-	f := fault{source: noSource}
+func parseFault(text string) (swarmFault, error) {
+	f := swarmFault{source: noSource}
 	f.name, f.arg, _ = strings.Cut(text, "=")
 	name, position, ofSource := strings.Cut(f.name, "@")
 	if !ofSource {
 		return f, nil
 	}
 	n, err := strconv.Atoi(position)
-	return fault{name, n, f.arg}, err
+	return swarmFault{name, n, f.arg}, err
 }
 
 // parseTrial is the inverse of trial.String.
