@@ -117,8 +117,11 @@ func (r *TauDaemonReconciler) reconcile(ctx context.Context, key types.Namespace
 	// Continue from the newest status, even if it is unwritten, so that each report is verified
 	// against the previous one.
 	stored := td.Status
-	if newest := r.memories.get(key, td.UID).Unwritten; newest != nil {
-		td.Status = *newest.DeepCopy()
+	if known := r.memories.get(key, td.UID); known.Unwritten != nil {
+		td.Status = *known.Unwritten.DeepCopy()
+		if !known.Pruned { // An administrator may have cleared it: see plan.PassOver.
+			td.Status.Rollout = *stored.Rollout.DeepCopy()
+		}
 	}
 	seen, err := r.observe(ctx, td)
 	if err != nil {

@@ -422,7 +422,10 @@ func TestProblems(t *testing.T) {
 		"a wrong key after an unconfirmed stop": {
 			{0, confirmed(m, live), nil}, {m, confirmed(m, live),
 				[]string{unconfirmed + " See the status for the cause, and look the order up at the exchange."}},
-			{2 * m, v1alpha1.Report{Problems: []v1alpha1.Problem{{Code: "AnotherAccount"}}}, nil},
+			{2 * m, v1alpha1.Report{Problems: []v1alpha1.Problem{{Code: "AnotherAccount"}}}, []string{
+				"The agent can't sell, because its API key belongs to another account than the position. " +
+					"Put the right API key back, or use flatten --keep-coins if that account is lost.",
+			}},
 		},
 		"a confirmed stop": {{0, confirmed(15*s, live), nil}, {m, confirmed(15*s, live), nil}},
 		"a stop on paper":  {{0, confirmed(m, ""), nil}, {m, confirmed(2*m, ""), nil}},
@@ -462,8 +465,7 @@ func TestStrategysReasonEndsTheFirstLine(t *testing.T) {
 }
 
 func TestMissingStopIsNotOverWhileTheExitIsPending(t *testing.T) {
-	const missing = "Only the daemon guards the position, because the exchange has no working stop order for it. " +
-		"Keep the daemon running, and see the status for the cause."
+	const missing = "Only the daemon guards the position, because the exchange has no working stop order for it."
 	report := v1alpha1.Report{
 		ExchangeStop: &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone},
 		Position:     v1alpha1.PositionReport{Cost: "1"},
@@ -471,7 +473,7 @@ func TestMissingStopIsNotOverWhileTheExitIsPending(t *testing.T) {
 	r := newRecorder(t)
 	r.announceProblems(&report, time.Unix(0, 0))
 	r.announceProblems(&report, time.Unix(60, 0))
-	r.expect(missing)
+	r.expect(missing + " Keep the daemon running, and see the status for the cause.")
 	report.Position.ExitPending = true
 	r.announceProblems(&report, time.Unix(61, 0))
 	r.expect()
