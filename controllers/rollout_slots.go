@@ -73,7 +73,8 @@ func noFreeSlot(all []v1alpha1.TauDaemon) *plan.Problem {
 	name := func(td *v1alpha1.TauDaemon) string { return client.ObjectKeyFromObject(td).String() }
 	for i := range all {
 		td := &all[i]
-		if has, _ := showsSlot(td); has && td.Status.Rollout.WaitsFor != "" && (first == nil || name(td) < name(first)) {
+		has, _ := showsSlot(td)
+		if has && td.Status.Rollout.WaitsFor != "" && (first == nil || name(td) < name(first)) {
 			first = td
 		}
 	}

@@ -104,7 +104,10 @@ func decideFailover(o *Observed, p *Plan) (f Failover) {
 // tookOver reports whether a standby's report, which may be nil, shows that the standby has taken over
 // the ledger. A manual halt counts too, because that state was restored with the ledger.
 func tookOver(r *v1alpha1.Report, p *Plan) bool {
-	return r != nil && (r.Phase == v1alpha1.PhaseRunning || r.Reason == string(fault.HaltOrdered) && p.Commands.Halt == "")
+	if r == nil {
+		return false
+	}
+	return r.Phase == v1alpha1.PhaseRunning || r.Reason == string(fault.HaltOrdered) && p.Commands.Halt == ""
 }
 
 // InstanceName returns the name of the agent's StatefulSet and claim.

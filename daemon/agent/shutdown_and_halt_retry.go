@@ -172,7 +172,8 @@ func (d *daemon) halted(ctx context.Context, l *loop.Loop, halt *loop.HaltError)
 	// The operator may have withdrawn its halt command by now. So only the recorded state shows
 	// whether this halt was manual.
 	manual := l != nil && l.State().Halted != ""
-	ordered := halt.Reason == fault.HaltOrdered && d.leadership != nil && (!manual || d.leadership.Commands().Halt != "")
+	ordered := halt.Reason == fault.HaltOrdered && d.leadership != nil &&
+		(!manual || d.leadership.Commands().Halt != "")
 	switch {
 	case l != nil:
 		r = d.reporter.Report(l.Status(), v1alpha1.PhaseHalted)

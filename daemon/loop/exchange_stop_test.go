@@ -515,7 +515,7 @@ func TestSellThatCannotBeBookedHaltsUntilItIsResumed(t *testing.T) {
 					g.Idle(20 * time.Second) // the list is read once a late order would be in it
 					err = g.TryTick(1)
 				}
-				g.expect(haltReason(err) == fault.HaltOrdered && strings.Contains(err.Error(), "which the ledger lacks"),
+				g.expect(haltReason(err) == fault.HaltOrdered && strings.Contains(err.Error(), "the ledger lacks"),
 					"a halt")
 				want := v1alpha1.HaltReport{By: v1alpha1.HaltByDaemon, EndsWith: v1alpha1.HaltEndsWithResume}
 				g.expect(haltReport(err) == want, "no blame on a user")

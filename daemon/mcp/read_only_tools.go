@@ -73,7 +73,8 @@ type status struct {
 	from *report.Status
 }
 
-// problem is a v1alpha1.Problem without its detail and its remedy, which are meant for the owner: see buy_block_messages.go.
+// problem is a v1alpha1.Problem without its detail and its remedy, which are meant for the owner: see
+// buy_block_messages.go.
 type problem struct {
 	Code      string    `json:"code"`
 	Meaning   string    `json:"meaning" jsonschema:"the consequence and the cause"`

@@ -33,7 +33,8 @@ func TestAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 			t.Errorf("%v: expected exit 0 and %q, found exit %d, %s%s", args, why, code, out, stderr)
 		}
 	}
-	if _, out, _ := exited(t, taud(t, "status", "--config", config)); !strings.Contains(out, "Raise economics.capital") {
+	_, out, _ := exited(t, taud(t, "status", "--config", config))
+	if !strings.Contains(out, "Raise economics.capital") {
 		t.Errorf("expected advice for a Paper agent, found %s", out)
 	}
 	if code, out, stderr := exited(t, taud(t, "halt", "--config", config)); code != 0 {

@@ -234,8 +234,8 @@ var dependencyFaults = []dependencyFault{
 		alarm: "strategy",
 	},
 	{
-		name: "strategy-token-missing", begin: without("strategy/token"), names: "token", mustFix: true, spec: tokenSpec,
-		alarm: "strategy",
+		name: "strategy-token-missing", begin: without("strategy/token"), names: "token", mustFix: true,
+		spec: tokenSpec, alarm: "strategy",
 	},
 	{
 		name: "strategy-token-wrong", begin: withValue("strategy/token", wrongValue),

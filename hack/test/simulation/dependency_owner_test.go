@@ -54,7 +54,8 @@ func (a alarms) name(pattern string) bool {
 }
 
 func causesAmong(codes []string) []string {
-	return slices.DeleteFunc(slices.Clone(codes), func(code string) bool { return slices.Contains(aboutPosition, code) })
+	isAboutPosition := func(code string) bool { return slices.Contains(aboutPosition, code) }
+	return slices.DeleteFunc(slices.Clone(codes), isAboutPosition)
 }
 
 func (o *owner) beats() bool { return time.Since(o.lastBeat) < beatOverdue }
@@ -67,7 +68,7 @@ func (r *dependencyRun) judgeOwnerDuringFault(at time.Duration) error {
 	saleFails := r.plan.hitsStop() && r.holding() && r.operator.status().Position.ExitPending
 	return cmp.Or(
 		expect(a.name(f.alarm), "expected an open alarm that names %q, found %q", f.alarm, r.owner.texts),
-		expect(len(causesAmong(a.cleared)) == 0, "expected no all-clear while the fault lasts, found %q", r.owner.texts),
+		expect(len(causesAmong(a.cleared)) == 0, "expected no all-clear yet, found %q", r.owner.texts),
 		expect(!saleFails || a.open["ExitPending"] != "", "expected an alarm about the sale, found %q", r.owner.texts),
 		expect(beats == works || at < noticeTime+beatOverdue, "expected a heartbeat: %t, found %t", works, beats),
 	)
