@@ -408,7 +408,8 @@ func TestProblems(t *testing.T) {
 				"The agent's status has the details.",
 		}}},
 		"a late exit": {{0, unsold, nil},
-			{m, unsold, []string{"The position is not sold yet, because no sell order has been filled. " +
+			{m, unsold, []string{"The position is not sold yet, because the agent's tries to sell all of it " +
+				"have failed so far. " +
 				"The agent keeps trying. Look up what holds up the sale with the command why."}}},
 		"an exit below the floor": {{0, lowBid, nil}, {m, lowBid, []string{
 			"The position is not sold yet, because the exchange bids far less than the other price sources show. " +

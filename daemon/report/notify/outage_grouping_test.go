@@ -86,7 +86,7 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 		"graver problems": {
 			[]fault{{"ab", "VenueUnreachable", 0, 999}, {"b", "Quarantined", 50, 999}, {"b", "DiskLow", 100, 999},
 				{"ab", "StopUnconfirmed", 200, 999}, {"b", "ExitPending", 300, 999}},
-			[]string{"30 a problem Warning", "50 b problem Quarantined", "100 b problem Warning",
+			[]string{"30 a problem VenueUnreachable", "50 b problem Quarantined", "130 b problem DiskLow",
 				"220 a problem StopUnconfirmed", "330 b problem ExitPending"},
 		},
 		"no all-clear during an exit": {

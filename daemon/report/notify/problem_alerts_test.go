@@ -1,0 +1,60 @@
+package notify
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+func TestNoFaultGetsAnAllClearOrHidesWhileItLasts(t *testing.T) {
+	blocked := func(code string, problems ...v1alpha1.Problem) v1alpha1.Report {
+		return v1alpha1.Report{Blocks: []v1alpha1.Block{{Code: code, Kind: v1alpha1.BlockPause}}, Problems: problems}
+	}
+	listed := func(codes ...string) (r v1alpha1.Report) {
+		for _, code := range codes {
+			r.Problems = append(r.Problems, v1alpha1.Problem{Code: code})
+		}
+		return r
+	}
+	// Each report lasts for two minutes.
+	for name, c := range map[string]struct {
+		reports []v1alpha1.Report
+		want    []string
+	}{
+		"a flatten during a pause": {
+			[]v1alpha1.Report{blocked("Paused"), blocked("Flatten")},
+			[]string{"problem Paused", "problem Flatten"},
+		},
+		"a wrong key during a quarantine": {
+			[]v1alpha1.Report{
+				blocked("Quarantined"), blocked("Quarantined", v1alpha1.Problem{Code: "AnotherAccount"}),
+				blocked("Quarantined"),
+			},
+			[]string{"problem Quarantined", "problem AnotherAccount", "resolved AnotherAccount"},
+		},
+		"a slow exchange fails": {
+			[]v1alpha1.Report{listed("VenueSlow"), listed("VenueUnavailable"), listed("VenueSlow"), {}},
+			[]string{"problem VenueSlow", "problem VenueUnavailable", "resolved VenueUnavailable"},
+		},
+		"a strategy fails at a slow exchange": {
+			[]v1alpha1.Report{listed("VenueSlow"), listed("VenueSlow", "StrategyDown")},
+			[]string{"problem VenueSlow", "problem StrategyDown"},
+		},
+	} {
+		r := newRecorder(t)
+		var got []string
+		for second := 0; second < 120*len(c.reports); second += 5 {
+			r.announceProblems(&c.reports[second/120], time.Unix(int64(second), 0))
+			for queue := r.receivers[0].queue; len(queue) > 0; {
+				m := <-queue
+				got = append(got, string(m.Event)+" "+m.Reason)
+			}
+		}
+		if diff := cmp.Diff(c.want, got); diff != "" {
+			t.Errorf("%s: %s", name, diff)
+		}
+	}
+}
