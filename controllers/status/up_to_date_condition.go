@@ -128,7 +128,11 @@ func progressing(v view) (string, string, bool) {
 			code, plan.PassOver(v.o.TauDaemon)), true
 	}
 	if r := v.o.ReportState.Current(); r != nil && r.Healthy {
-		return plan.ReasonUpdating, "waiting for the new version of the daemon to check that it can sell", true
+		message := "waiting for the new version of the daemon to check that it can sell"
+		if v.o.ProgressTimeLeft() <= 0 {
+			message += ". " + plan.PassOver(v.o.TauDaemon)
+		}
+		return plan.ReasonUpdating, message, true
 	}
 	return plan.ReasonUpdating, "waiting for the new version of the daemon to report that it is healthy", true
 }
