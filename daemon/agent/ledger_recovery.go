@@ -188,7 +188,10 @@ func (d *daemon) waitForLedger(ctx context.Context) (openedLedger, error) {
 			err = fmt.Errorf("another process has the ledger open, and this one starts when it is closed: %w", err)
 		}
 		d.waitingFor(err.Error())
-		d.announce(ctx, v1alpha1.Report{Reason: string(why), Message: d.lastWait, Retrying: true})
+		d.announce(ctx, v1alpha1.Report{
+			Reason: string(why), Message: d.lastWait, Retrying: true,
+			Halt: &v1alpha1.HaltReport{By: v1alpha1.HaltByDaemon, EndsWith: v1alpha1.HaltEndsWithRetry},
+		})
 		if !pause(ctx) {
 			return openedLedger{}, ctx.Err()
 		}

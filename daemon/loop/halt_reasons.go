@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
+	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
 
 // HaltError means that the daemon must not tick. Err describes what was expected and what was
@@ -61,7 +62,8 @@ func (e *HaltError) Describe(r *v1alpha1.Report) {
 			r.Halt.By = v1alpha1.HaltByUser
 		}
 		if recorded.byUser && recorded.why != controlcmd.NoReason {
-			r.Halt.Note = recorded.why
+			const longest = 256 // bytes; the message has all of it
+			r.Halt.Note = clip.Bytes(recorded.why, longest)
 		}
 	case e.Reason == fault.HaltOrdered:
 		r.Halt.By = v1alpha1.HaltByOperator

@@ -107,7 +107,7 @@ func TestNextStepComesFromTheFault(t *testing.T) {
 		{"Halted", "Halted", v1alpha1.Report{Phase: "Halted", Reason: "LedgerLocked", Halt: restart},
 			"Stop that daemon. Then restart the daemon: kubectl tau restart model"},
 		{"Pending", "AnotherAccount", v1alpha1.Report{}, "Put the right API key back"},
-		{"Pending", "WaitingForPod", v1alpha1.Report{}, "If the cause names a Secret"},
+		{"Pending", "WaitingForPod", v1alpha1.Report{}, "If the cause names a missing Secret"},
 		{"Pending", "Rolling", v1alpha1.Report{}, "Wait."},
 		{"Stalled", "NameTaken", v1alpha1.Report{}, "Correct the cause."},
 	} {

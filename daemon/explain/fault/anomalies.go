@@ -57,7 +57,7 @@ var anomalies = map[Code]Row{
 	PriceMove: {
 		Consequence: buysNothing,
 		Cause:       "the price moved too far in one tick",
-		Remedy:      "if the move was real, there is nothing to do",
+		Remedy:      "compare your price sources. If the move was real, buying resumes by itself",
 	},
 	ClockSkew: {
 		Consequence: buysNothing,
@@ -83,15 +83,15 @@ var anomalies = map[Code]Row{
 		Cause:       "the exchange's bid is far below the market",
 		Remedy:      "if this lasts, compare the exchange with your other price sources",
 	},
+
+	// Reasons for a quarantine.
 	OracleStale: {
-		Consequence: buysNothing,
+		Consequence: quarantined,
 		Cause:       "too few price sources agreed",
 		Remedy:      "check the network and the price sources in spec.oracle",
 		SameAs:      reason.StalePrices,
 		Outage:      Symptom,
 	},
-
-	// Reasons for a quarantine.
 	GuardError: {
 		Consequence: quarantined,
 		Cause:       "a safety check could not be computed",
@@ -126,7 +126,7 @@ var anomalies = map[Code]Row{
 			"this as a bug",
 	},
 	Stalled: {
-		Consequence: quarantined,
+		Consequence: Consequence{Clause: "the agent stops buying and keeps trying to sell"},
 		Cause:       "selling the position took too long",
 		Remedy:      "find out with the command why what has held up the sale",
 	},
@@ -185,7 +185,7 @@ var anomalies = map[Code]Row{
 		SameAs:      reason.CoinsMissing,
 	},
 	PositionGone: {
-		Consequence: quarantined,
+		Consequence: buysNothing,
 		Cause:       "the coins of the position could not be sold",
 		Remedy:      "check whether the coins were withdrawn, or their market was closed",
 		SameAs:      reason.CoinsMissing,

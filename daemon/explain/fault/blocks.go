@@ -46,7 +46,7 @@ var blocks = map[Code]Row{
 		Notify:  AtOnce,
 	},
 	reason.KillSwitch: {
-		Consequence: buysNothing,
+		Consequence: Consequence{Clause: "the agent buys nothing, and may have to sell its position"},
 		Cause:       "the RiskPolicy's kill switch is engaged",
 		Remedy:      "only the owner of the RiskPolicy can switch it off",
 		AllClear:    "The kill switch is off again.",
@@ -112,8 +112,8 @@ var blocks = map[Code]Row{
 	},
 	reason.ReduceOnly: {
 		Consequence: buysNothing,
-		Cause:       "a change to the agent is not in force yet",
-		Remedy:      "buying resumes once the operator has applied the change",
+		Cause:       "an edit or an upgrade is not in force yet",
+		Remedy:      "buying resumes once that change is applied",
 	},
 	reason.NotArchived: {
 		Consequence: buysNothing,
@@ -124,14 +124,13 @@ var blocks = map[Code]Row{
 	reason.SpecsNotProven: {
 		Consequence: buysNothing,
 		Cause:       "the specs are not proven",
-		Remedy:      "if their proof has failed, correct the specs",
+		Remedy:      "wait for the safety proof of your edited Tau specs, or correct them if it has failed",
 	},
 	reason.PreflightNotPassed: {
-		Consequence:  buysNothing,
-		Cause:        "the account checks have not passed yet",
-		Remedy:       "correct what the checks have found. The daemon repeats them until they pass",
-		Outage:       SideEffect,
-		HoldsUpgrade: true,
+		Consequence: buysNothing,
+		Cause:       "the account checks have not passed yet",
+		Remedy:      "correct what the checks have found. The daemon repeats them until they pass",
+		Outage:      SideEffect,
 	},
 	reason.BalancesUnknown: {
 		Consequence: buysNothing,
@@ -175,7 +174,7 @@ var blocks = map[Code]Row{
 	reason.MaxTotalLoss: {
 		Consequence: buysNothing,
 		Cause:       "the total loss limit is reached",
-		Remedy:      "review the trades before you trade on",
+		Remedy:      "review the trades. Neither waiting nor resume resets this limit",
 		AllClear:    "The total loss limit allows buys again.",
 		Ends:        ByUser,
 		Explains:    []Code{reason.MaxDailyLoss},
@@ -217,7 +216,7 @@ var blocks = map[Code]Row{
 	},
 	reason.PriceTooSmall: {
 		Consequence: buysNothing,
-		Cause:       "the price is too small for 9 decimals to keep an order within the slippage limit",
+		Cause:       "the coin's price is so low that rounding it to 9 decimals would exceed the slippage limit",
 		Remedy:      "trade another market",
 		Ends:        ByUser,
 	},
@@ -270,7 +269,7 @@ var blocks = map[Code]Row{
 	},
 	reason.NotWanted: {
 		Consequence: buysNothing,
-		Cause:       "the strategy did not ask for a buy",
+		Cause:       "the Tau specs asked for a buy without a signal from the strategy",
 		Remedy:      "correct the specs, which must buy only on a signal",
 		Block:       Trade,
 		Ends:        ByUser,

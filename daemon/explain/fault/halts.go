@@ -95,8 +95,9 @@ var halts = map[HaltReason]Row{
 		Remedy: "check the object store and the archive's Secret",
 	},
 	HaltSuperseded: {
-		Cause:  "a copy of this agent has taken over elsewhere",
-		Remedy: "make sure that only one copy runs, and delete the other one",
+		Cause: "a copy of this agent has taken over elsewhere",
+		Remedy: "delete this copy, because the other one has the position now. To move the agent back, stop the " +
+			"other copy, and delete the ledger's folder or volume here",
 	},
 	HaltAnotherMarket: {
 		Cause:  "its ledger belongs to another market or venue",
@@ -107,8 +108,8 @@ var halts = map[HaltReason]Row{
 		Remedy: "put an API key of the ledger's account into the Secret",
 	},
 	HaltAnotherSecret: {
-		Cause:  "its position may be on the account of another Secret",
-		Remedy: "name the earlier Secret again until the position is sold",
+		Cause:  "its secretRef was changed while a position or an order is open",
+		Remedy: "set secretRef back until the position is sold",
 	},
 	HaltCommandsUnreadable: {
 		Cause:  "the daemon can't read the folder of its commands",

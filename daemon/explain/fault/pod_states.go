@@ -15,8 +15,8 @@ var podStates = map[Code]Row{
 	WaitingForPod: {
 		Consequence: cannotTrade,
 		Cause:       "its pod is not running",
-		Remedy: "if the cause names a Secret, an image, a volume or a crash, correct that. Otherwise the pod " +
-			"starts by itself",
+		Remedy: "if the cause names a missing Secret, an image, a volume or a crash, correct that. Otherwise the " +
+			"pod starts by itself",
 	},
 	WaitingForStrategy: {
 		Consequence: noSignals,

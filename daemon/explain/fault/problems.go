@@ -96,7 +96,7 @@ var problems = map[Code]Row{
 		Outage:   Symptom,
 	},
 	VenueSlow: {
-		Consequence: Consequence{Clause: "a sale takes longer and buys may be skipped", Endangers: true},
+		Consequence: Consequence{Clause: "sales are late or may fail, and buys may be skipped", Endangers: true},
 		Cause:       "the exchange is slow",
 		Remedy:      "if this lasts, check the exchange's status page and your network",
 		// A sale that keeps failing is still listed, because slowness alone prevents none.
@@ -108,7 +108,7 @@ var problems = map[Code]Row{
 	// The chain.
 	NodeUnavailable: {
 		Consequence: cannotTrade,
-		Cause:       "the chain's node does not serve it",
+		Cause:       "the chain's node does not serve its requests, or is out of date",
 		Remedy:      "if this lasts, check your provider's status and your quota, or set another rpcURL",
 		Explains:    withoutAccount(reason.StalePrices), // The pool may be a price source.
 		Notify:      AtOnce,
@@ -144,7 +144,7 @@ var problems = map[Code]Row{
 	},
 	GasTooExpensive: {
 		Consequence: cannotTrade,
-		Cause:       "gas costs more than it may pay",
+		Cause:       "gas costs more than your limit",
 		Remedy:      "raise spec.venue.uniswapV2.maxGasPriceGwei, or wait for cheaper gas",
 		Explains:    []Code{ExitPending, reason.PreflightNotPassed},
 		Notify:      AtOnce,
@@ -185,7 +185,7 @@ var problems = map[Code]Row{
 	},
 	ExitPending: {
 		Consequence: notSold,
-		Cause:       "no sell order has been filled",
+		Cause:       "the agent's tries to sell all of it have failed so far",
 		Remedy:      "the agent keeps trying. Look up what holds up the sale with the command why",
 		Explains:    []Code{BidBelowFloor},
 		Notify:      Never,
@@ -234,13 +234,13 @@ var problems = map[Code]Row{
 	// The daemon's own setup.
 	EditHeld: {
 		Consequence: Consequence{Clause: "the agent only guards its position"},
-		Cause:       "an edit of its file can't be applied",
-		Remedy:      "correct the file, and restart the daemon",
+		Cause:       "your edit of its manifest can't be applied",
+		Remedy:      "correct the manifest, and restart the daemon",
 		Ends:        ByUser,
 		Explains:    []Code{reason.ReduceOnly},
 	},
 	SecretUnusable: {
-		Consequence: Consequence{Clause: "the agent may stop working"},
+		Consequence: Consequence{Clause: "the agent may stop buying, and may not start again"},
 		Cause:       "a Secret is missing or invalid",
 		Remedy:      "correct that Secret before the daemon restarts",
 		Ends:        ByUser,

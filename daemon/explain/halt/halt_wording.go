@@ -67,7 +67,7 @@ func Describe(r *v1alpha1.Report) Text {
 	case v1alpha1.HaltEndsWithRetry:
 		t.Remedy += ". The daemon keeps trying by itself"
 	case v1alpha1.HaltEndsWithEdit:
-		t.Remedy += ". The daemon notices a changed Secret by itself"
+		t.Remedy += ". A changed Secret needs no restart, but a changed file on a host does"
 	default:
 	}
 	return t

@@ -39,8 +39,8 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 				Blocks:   []v1alpha1.Block{{Code: "ReduceOnly", Kind: v1alpha1.BlockPause}},
 			},
 			[]string{
-				"The agent only guards its position, because an edit of its file can't be applied.",
-				"Correct the file, and restart the daemon",
+				"The agent only guards its position, because your edit of its manifest can't be applied.",
+				"Correct the manifest, and restart the daemon",
 			},
 		},
 		"an unlisted market is told once": {
