@@ -79,6 +79,23 @@ func (v *operatorView) upgrade() {
 	v.replaced = v.observed.ReportState.Current().BootID
 }
 
+// passesOldFault reports whether the agent would have lost its rollout slot, if the daemon before it had had the
+// same problems.
+func (v *operatorView) passesOldFault() bool {
+	o := *v.observed
+	o.TauDaemon = o.TauDaemon.DeepCopy()
+	r := o.ReportState.Current()
+	before := v1alpha1.RolloutStatus{Phase: v1alpha1.RolloutUpdating, WasUnhealthy: !r.Healthy}
+	for _, p := range r.Problems {
+		before.FaultsBefore = append(before.FaultsBefore, p.Code)
+	}
+	if r.Phase == v1alpha1.PhaseHalted {
+		before.FaultsBefore = append(before.FaultsBefore, v1alpha1.ReasonHalted)
+	}
+	o.TauDaemon.Status.Rollout = before
+	return status.Compute(&o, plan.Decide(&o), status.Result{}).Rollout.Phase == ""
+}
+
 func (v *operatorView) is(condition string) bool {
 	return meta.IsStatusConditionTrue(v.status().Conditions, condition)
 }

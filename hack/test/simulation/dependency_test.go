@@ -275,6 +275,8 @@ func (r *dependencyRun) judgeAt(at time.Duration) error {
 		return fmt.Errorf("expected an outage not to change Ready, found %+v", r.operator.screen())
 	case c.restarts() && c.fault.holdsSlot && at <= c.length && r.operator.status().Rollout.Phase == "":
 		return errors.New("expected the agent to keep its rollout slot, found it free")
+	case c.restarts() && at == c.length && !r.operator.passesOldFault():
+		return errors.New("expected a fault from before an upgrade to hold no rollout slot, found it held")
 	case c.restarts() && at == c.length+noticeTime && r.operator.status().Rollout.Phase != "":
 		return fmt.Errorf("expected the repair to free the rollout slot, found %+v", r.operator.status().Rollout)
 	case at < noticeTime || at > c.length, c.fault.then != nil && at < faultChanges+noticeTime:
