@@ -251,6 +251,11 @@ func (d *driver) search(ctx context.Context, keep reserve, l spot.Lookup) (*spot
 	if f := d.client.private(ctx, keep, "OpenOrders", filter, &open); f != nil {
 		return nil, f
 	}
+	// Markets that search at the end of an outage would each pay for a list of closed orders, and so use up
+	// the calls that their exits need. A stop that we have not cancelled is known to rest without that list.
+	if x, rests := open.Open[l.Ref]; rests && d.client.shared() && l.Trigger > 0 && !l.Cancelled {
+		return d.saw(l, l.Ref, &x), nil
+	}
 	byID := url.Values{"cl_ord_id": {l.ID}, "without_count": {"true"}}
 	// An order that is still open must not stay unknown because the other list fails. That would block
 	// the cancel of a stop, and so the sale.

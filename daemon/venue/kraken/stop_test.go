@@ -372,3 +372,19 @@ func TestOwnersOrderOfTheSameSizeDoesNotHideALostStop(t *testing.T) {
 		m.expect(c.kind+" at "+c.trigger, m.venue.Query(m.ctx(), o), c.want)
 	}
 }
+
+func TestSearchOnASharedKeyNeedsNoClosedOrdersForAStopThatRests(t *testing.T) {
+	m := newMarket(t, nil)
+	m.venue.Share(NewKey())
+	o := m.rest()
+	m.venue.driver.lookedForStop = true
+	m.venue.driver.client.outdate()
+	m.clock.Advance(time.Minute)
+	m.server.Fail(krakentest.Fault{Method: "QueryOrders", Times: -1, Errors: []string{"EService:Busy"}})
+	before := m.calls()
+	m.expect("a query that has to search", m.venue.Query(m.ctx(), o), core.Pending)
+	got := strings.TrimPrefix(m.calls(), before)
+	if !strings.Contains(got, "OpenOrders") || strings.Contains(got, "Closed") {
+		t.Errorf("expected only the list of open orders, found %s", got)
+	}
+}

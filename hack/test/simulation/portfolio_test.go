@@ -113,7 +113,7 @@ func TestFourMarketsOnOneKrakenKeySellAfterAnOutage(t *testing.T) {
 		a.setPrice(1800, fourCoins...)
 		time.Sleep(time.Minute)
 		a.overload(false)
-		// It usually takes 5 s. If several markets search for their stops just then, the rate limit adds about 10 s.
+		// It takes about 5 s. Each needless call to the exchange adds 3 s, because of the rate limit.
 		t.Logf("all sold after %v", a.awaitHeld(0, 25*time.Second))
 	})
 }
