@@ -32,8 +32,6 @@ type signals struct {
 	// none is known. It outlasts its buy, which may be tried again.
 	entry   signal
 	entryMS int64
-	// requested is the long that opened the last request for approval. A later long does not change its terms.
-	requested signal
 	// approved is true if the last tick has used an approval.
 	approved bool
 	// hold is the lowest share that was asked for since the buy, or 0. bought is the position's largest
@@ -48,24 +46,14 @@ func (a *Auditor) noteSignals(t *tickRecord, ms int64) {
 	if t.Facts.Want == "" { // the built-in signal decides
 		s.entry = signal{}
 	}
-	// A long that arrives while a buy is under way does not change the terms of that buy's next try.
-	buying := a.own.Open != nil && a.own.Open.Side == "buy" && a.own.Position.Qty.isZero()
 	s.approved = t.Facts.Approved != ""
 	for _, each := range append(t.Obs.Pushed, t.Obs.Proposal) {
 		s.lowerHold(each.Hold)
-		counts := each.ID == "" || each.ID == t.Facts.Counted
-		enters := each.Want == "long" && !buying
-		if counts && (enters || each.Want == "flat") {
+		counts := each.ID == "" || each.ID == t.Facts.Counted || each.ID == t.Facts.Waiting.ID
+		if counts && (each.Want == "long" || each.Want == "flat") {
 			s.entry = each
 			s.entryMS = ms - each.AgeMS
 		}
-	}
-	switch {
-	case s.approved:
-		s.entry.Amount = s.requested.Amount
-		s.entry.Below = s.requested.Below
-	case t.Request != nil && t.Request.ID == t.Obs.RequestID:
-		s.requested = s.entry
 	}
 }
 

@@ -163,7 +163,6 @@ type tickRecord struct {
 		BalanceUnsettled   bool `json:"balance_unsettled"`
 		Proposal           signal
 		Pushed             []signal
-		RequestID          string `json:"request_id"`
 		Verified           string
 		Reported           *totals
 	}
@@ -173,8 +172,8 @@ type tickRecord struct {
 		Cut                     bool
 		ExitQuorum              bool `json:"exit_quorum"`
 		Want, Counted, Approved string
+		Waiting                 struct{ ID string }
 	}
-	Request      *struct{ ID string }
 	Healthy      bool
 	Exit, Cancel string
 	Act          *order

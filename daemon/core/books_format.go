@@ -31,7 +31,8 @@ type Books struct {
 	Covered Covered `json:"covered,omitzero"`
 	// OutcomeAnomalies are stored without their Detail text.
 	OutcomeAnomalies []Anomaly `json:"pending,omitempty"`
-	// Strategy keeps only the fields Working, Stopped, Exiting, Stop, Target, Opened, ScaleOut and Waiting.
+	// Strategy keeps only the fields Working, Stopped, Exiting, Stop, Target, Opened, ScaleOut, Long and
+	// ExitedMS.
 	Strategy StrategyState `json:"strategy,omitzero"`
 
 	// The fields below can change at any tick, and such a change alone does not write new books.
@@ -110,7 +111,8 @@ func (s *StrategyState) inBooks() StrategyState {
 		Target:   s.Target,
 		Opened:   s.Opened,
 		ScaleOut: s.ScaleOut,
-		Waiting:  s.Waiting,
+		Long:     s.Long,
+		ExitedMS: s.ExitedMS,
 	}
 }
 
@@ -173,7 +175,7 @@ type money struct {
 	stop, target              fixed.Value
 	opened                    Opened
 	scaleOut                  ScaleOut
-	waiting                   *WaitingLong // immutable too
+	long                      *PendingLong // immutable too
 	holding, stopped, exiting bool
 }
 
@@ -191,7 +193,7 @@ func (s *State) money() money {
 		target:   s.Strategy.Target,
 		opened:   s.Strategy.Opened,
 		scaleOut: s.Strategy.ScaleOut,
-		waiting:  s.Strategy.Waiting,
+		long:     s.Strategy.Long,
 	}
 	m.covered.MS = 0
 	m.DayStart.Last = 0

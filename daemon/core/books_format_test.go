@@ -25,7 +25,7 @@ func TestEveryFieldOfTheStateIsInTheBooksOrListed(t *testing.T) {
 	s := inflate[core.State]("")
 	s.Strategy = core.StrategyState{
 		Stopped: true, Exiting: true, Stop: 1, Target: 2, Opened: core.Opened{MS: 3},
-		ScaleOut: s.Strategy.ScaleOut, Waiting: s.Strategy.Waiting,
+		ScaleOut: s.Strategy.ScaleOut, Long: s.Strategy.Long, ExitedMS: 4,
 	}
 	after := reflect.ValueOf(s.Books().State())
 	for field, value := range reflect.ValueOf(*s).Fields() {

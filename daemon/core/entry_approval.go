@@ -12,10 +12,10 @@ import (
 // This file holds the complete rule for a buy that needs the owner's approval:
 //
 //  1. A buy signal that nothing else blocks opens a request, and the kernel is told not to buy.
-//  2. The request stores the signal with its terms and its reason, because a pushed
-//     proposal or a candle arrives only once. A later long signal changes none of them, unless
-//     one of the two waits for a price: see entry_pending_signal.go. A pushed keep can raise the stop and move
-//     the target, as it could right after the buy: see strategy_merge_signals.go.
+//  2. The signal's terms and its reason stay in the record of the long, because a pushed proposal or a
+//     candle arrives only once: see entry_pending_long.go. A newer long takes over the request with the
+//     stricter of each term, so that the buy obeys both the owner and the strategy. If one of the two longs
+//     waits for a price, the newer one needs a request of its own, unless it only repeats a response.
 //  3. The request is dropped when it expires, on a flat signal, on a restart, and when anything
 //     else blocks the buy.
 //  4. A command record approves the request by its ID. The first tick whose ask is within BandBps
@@ -40,25 +40,16 @@ func (a ApprovalParams) Required() bool { return a.TimeoutMS > 0 }
 // RequestIDLength is the number of hex digits in a BuyRequest's ID.
 const RequestIDLength = 12
 
-// BuyRequest is a buy that waits for approval. It is never modified once a State has it.
+// BuyRequest asks the owner to approve the buy of StrategyState.Long. It is never modified once a State
+// has it.
 type BuyRequest struct {
 	// ID, Qty and Ask are the request ID, buy quantity and ask of the tick that opened the request.
 	ID  string      `json:"id"`
 	Qty fixed.Value `json:"qty"`
 	Ask fixed.Value `json:"ask"`
-	// Size, Amount, Below, Stop, Target and Why are copied from the strategy's proposal.
-	Size   fixed.Value `json:"size,omitzero"`
-	Amount fixed.Value `json:"amount,omitzero"`
-	Below  fixed.Value `json:"below,omitzero"`
-	Stop   fixed.Value `json:"stop,omitzero"`
-	Target fixed.Value `json:"target,omitzero"`
-	Why    string      `json:"why,omitempty"`
 	// Expires is in Unix milliseconds.
 	Expires  int64 `json:"expires"`
 	Approved bool  `json:"approved,omitempty"`
-	// Long and Missed are the ID and the earlier tries of the long that opened the request.
-	Long   string `json:"long,omitempty"`
-	Missed Missed `json:"missed,omitzero"`
 }
 
 // WorstPrice returns the highest limit price that an approval of r allows: the request's ask, plus
@@ -73,20 +64,17 @@ func (r *BuyRequest) WorstPrice(p *Params) fixed.Value {
 	return worst
 }
 
-// allows reports whether an approval of r permits a buy at that ask.
-func (r *BuyRequest) allows(p *Params, ask fixed.Value) bool {
-	return guard.Move(p.Approval.BandBps, r.Ask, ask).OK && (r.Below == 0 || ask <= r.Below)
+// allows reports whether an approval of r permits a buy for long at that ask.
+func (r *BuyRequest) allows(p *Params, long *Proposal, ask fixed.Value) bool {
+	return guard.Move(p.Approval.BandBps, r.Ask, ask).OK && (long.Below == 0 || ask <= long.Below)
 }
 
-// Levels returns the prices at which the position of r would be sold after a fill at its ask. Each is
-// 0 if there is none.
-func (r *BuyRequest) Levels(p *Params) (stop, target fixed.Value) {
+// Levels returns the prices at which the position of r would be sold after a fill at its ask. long has the
+// terms of the long that awaits the approval. Each price is 0 if there is none.
+func (r *BuyRequest) Levels(p *Params, long *Proposal) (stop, target fixed.Value) {
 	stops := p.Risk.StopsAt(0, r.Ask, r.Ask)
 	target, _ = guard.Target(stops, r.Ask) // 0 on an overflow
-	if r.Target > 0 {
-		target = min(cmp.Or(target, r.Target), r.Target)
-	}
-	return max(guard.HighestStop(stops, r.Ask, r.Ask), r.Stop), target
+	return max(guard.HighestStop(stops, r.Ask, r.Ask), long.Stop), lowestSet(target, long.Target)
 }
 
 // WorstLoss returns the most that the buy r can lose if it is approved, in quote units. If the
@@ -141,7 +129,7 @@ func (s *State) applyApproval(c *Command) {
 		s.Request = nil
 	case c.Denial != nil && c.Denial.ID == s.Request.ID:
 		s.DeniedUntil = s.Request.Expires
-		s.endWait(reason.ApprovalDenied)
+		s.endLong(reason.ApprovalDenied)
 		s.Request = nil
 	case c.Approval != nil && c.Approval.ID == s.Request.ID:
 		approved := *s.Request
@@ -150,24 +138,57 @@ func (s *State) applyApproval(c *Command) {
 	}
 }
 
-// proposal returns the long proposal, with its size, stop and target, that is waiting for approval.
-func (r *BuyRequest) proposal() *Proposal {
-	return &Proposal{
-		Want: Long, Size: r.Size, Amount: r.Amount, Below: r.Below, Stop: r.Stop, Target: r.Target, Why: r.Why,
+// withoutRequest returns a long whose request for approval is gone. A long with a price waits for that
+// price again, and any other ends for that reason.
+func (l *PendingLong) withoutRequest(why reason.Code) *PendingLong {
+	if l.Below == 0 {
+		return l.end(why)
+	}
+	waits := *l
+	waits.Phase = Waiting
+	return &waits
+}
+
+// confirms reports whether a newer long still wants the buy of the older one, which awaits approval.
+func (f *Facts) confirms(older *PendingLong, newer *Proposal) bool {
+	if older.Below == 0 || newer.Below == 0 {
+		return older.Below == newer.Below
+	}
+	return newer.ID == "" && (newer.Below >= older.Below || f.askAtMost(newer.Below))
+}
+
+// takeOverRequest lets a new long await the approval that was requested for an older one. No term becomes
+// looser than the owner has seen it, and the reason stays the one that the owner was given.
+func (l *PendingLong) takeOverRequest(older *PendingLong) {
+	l.Phase = AwaitingApproval
+	l.Due = false
+	l.Missed = older.Missed
+	l.Why = older.Why
+	l.Size = lowestSet(l.Size, older.Size)
+	l.Amount = lowestSet(l.Amount, older.Amount)
+	l.Below = min(l.Below, older.Below)
+	l.Stop = max(l.Stop, older.Stop)
+	l.Target = cmp.Or(l.Target, older.Target)
+	if l.Below == 0 { // Only the request can expire.
+		l.Expires = older.Expires
+		l.ValidMS = older.ValidMS
 	}
 }
+
+// lowestSet returns the lower of two limits, of which 0 means that there is none.
+func lowestSet(a, b fixed.Value) fixed.Value { return min(cmp.Or(a, b), cmp.Or(b, a)) }
 
 // entryBits are the values of the built-in signal's conditions that ask the specs to buy.
 var entryBits = signal.Bits{Warm: true, BelowBand: true, VolumeHigh: true, TrendUp: true}
 
 // hasPushedSignal reports whether a pushed proposal counts at this tick, even after a wait.
 func (f *Facts) hasPushedSignal(o *Observation) bool {
-	return f.Counted != "" || f.Waiting.Waits(o.MS) && f.Waiting.ID != ""
+	return f.Counted != "" || f.Long.Waits(o.MS) && f.Long.ID != ""
 }
 
-// awaitApproval opens, keeps, consumes or drops the request for approval at this tick. long is the
-// proposal in effect, or zero. held is the request that is open, or nil.
-func (f *Facts) awaitApproval(p *Params, s *State, o *Observation, long *Proposal, held *BuyRequest) {
+// awaitApproval opens, keeps, consumes or drops the request for approval at this tick. held is the
+// request that is open, or nil.
+func (f *Facts) awaitApproval(p *Params, s *State, o *Observation, held *BuyRequest) {
 	if !p.Approval.Required() {
 		return
 	}
@@ -182,16 +203,8 @@ func (f *Facts) awaitApproval(p *Params, s *State, o *Observation, long *Proposa
 	case held == nil && o.MS < s.DeniedUntil && !f.hasPushedSignal(o):
 		f.DeniedUntil = s.DeniedUntil
 	case held == nil && o.RequestID != "":
-		f.request = &BuyRequest{
-			ID: o.RequestID, Qty: f.BuyQty, Ask: f.Ask(), Size: long.Size, Why: clipJSON(long.Why, maxShortText),
-			Stop: f.strategy.Stop, Target: f.strategy.Target, Expires: o.MS + p.Approval.TimeoutMS,
-			Amount: long.Amount, Below: long.Below,
-		}
-		if f.Waiting.Waits(o.MS) {
-			f.request.Long = f.Waiting.ID
-			f.request.Missed = f.Waiting.Missed
-		}
-	case held != nil && held.Approved && held.allows(p, f.Ask()):
+		f.request = &BuyRequest{ID: o.RequestID, Qty: f.BuyQty, Ask: f.Ask(), Expires: o.MS + p.Approval.TimeoutMS}
+	case held != nil && held.Approved && held.allows(p, &f.entry, f.Ask()):
 		f.Unapproved = false
 		f.Approved = held.ID
 	default:

@@ -13,11 +13,11 @@ import (
 //
 // Reasons that merely result from having a position are left out, such as the cash that it ties up
 // or the stop that it hit. PositionOpen covers them, or NonceSet after the sale.
-func (d *Decision) Blocks(s *State, o *Observation) []reason.Code {
+func (d *Decision) Blocks(p *Params, s *State, o *Observation) []reason.Code {
 	f := &d.Facts
 	c := f.buyCheck(s, o)
 	c.Quarantined = s.Quarantine.Active
-	c.CooldownOK = s.CooldownLeft() == 0
+	c.CooldownOK = s.TicksUntilBuy(p) == 0
 	c.Anomalies = len(d.Anomalies)
 	c.Unapproved = s.Request != nil
 	c.Flatten = s.Latch.Flattened || o.Flatten && !c.Closed // outside trading hours, o.Flatten need not be a command
@@ -55,6 +55,21 @@ func (d *Decision) WithLosses(p *Params, s *State, a *Account) *Decision {
 	now.Facts.losses = s.Losses
 	full, _ := p.FullEntry(s.Cash, s.Cash, now.Facts.Ask()) // the next tick reports an overflow
 	now.Facts.cutBuy(p, s, a, full)
+	return &now
+}
+
+// WithRules returns d with the owner's rules evaluated at the Unix time ms, if the agent is flat. d's tick
+// observed o. A sale since that tick may have begun a rule's pause, and a pause may have ended. No decision
+// depends on the result.
+func (d *Decision) WithRules(p *Params, s *State, o *Observation, ms int64) *Decision {
+	if len(p.OwnerRules) == 0 || s.Holds() || ms <= o.MS {
+		return d
+	}
+	later := *o
+	later.MS = ms
+	later.ClockStepMS = 0
+	now := *d
+	now.Facts.runRules(p, s, &later)
 	return &now
 }
 

@@ -1,22 +1,22 @@
 package core
 
 import (
-	"cmp"
-
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // This file holds the complete rule for a long whose buy has ended without a fill.
 //
-//   - The long waits again, as in entry_pending_signal.go, and has three tries in all. Each try decides afresh, with
-//     its own prices, order ID and approval. The strategy is not asked again, because it must see each
-//     candle only once.
+//   - The long waits again, as in entry_pending_long.go, and has three tries in all. Each try decides
+//     afresh, with its own prices, order ID and approval. The strategy is not asked again, because it must
+//     see each candle only once.
 //   - A long that has waited before keeps its expiry. Any other long ends with its candle, or without
-//     candles LongLifeMS after its buy.
+//     candles LongLifeMS after its buy. A candle that closed before the daemon started counts only for a
+//     tenth of its length, as it does for a first try.
 //   - If the venue has executed none of the three tries, that is an anomaly.
 //   - A newer long takes over the remaining tries, unless it is pushed with a price. Otherwise a strategy
-//     that repeats its long would never reach the third try.
+//     that repeats its long would never reach the third try. If the older long's buy is still open, the
+//     newer long waits for that order's outcome, and counts only if nothing was bought.
 //   - The built-in signal is computed again at each tick, so its waiting long only counts the tries.
 //   - A backtest has a single try. It runs no extra ticks, so another try would come much later than in
 //     a real run.
@@ -33,65 +33,74 @@ type Missed struct {
 	Failures int `json:"failures,omitzero"`
 }
 
-// prepareRetry stores what another try needs, at a tick that buys.
-func (t *tickContext) prepareRetry() {
+// order returns l as the long whose buy this tick orders, with the expiry for its further tries.
+func (t *tickContext) order(l PendingLong) *PendingLong {
 	own := &t.next.Strategy
-	long := &own.Opened
-	if t.p.SingleTry {
-		return
+	// An approval may have taken longer than a long without a price can wait.
+	hasWaited := l.Phase == Waiting && (l.ID != "" || l.Missed.Tries > 0)
+	if l.Below == 0 && !hasWaited {
+		l.Expires = t.o.MS + LongLifeMS
+		if nextClose := own.CandleMS + 2*own.CandleLengthMS; nextClose > t.o.MS {
+			l.Expires = nextClose
+		}
+		l.ValidMS = l.Expires - t.o.MS
 	}
-	long.MS = t.o.MS
-	if w := t.Facts.Waiting; w.Waits(t.o.MS) {
-		long.ID = w.ID
-		long.Missed = w.Missed
-		long.Expires = w.Expires
-		return
-	}
-	if t.Facts.Approved != "" {
-		long.ID = t.before.Request.Long
-		long.Missed = t.before.Request.Missed
-	}
-	long.Expires = t.o.MS + LongLifeMS
-	if nextClose := own.CandleMS + 2*own.CandleLengthMS; nextClose > t.o.MS {
-		long.Expires = nextClose
+	l.Phase = Ordered
+	l.Due = false
+	return &l
+}
+
+// candleIsStaleAfterStart reports whether the newest live candle closed before the daemon started, and
+// more than a tenth of its length before the Unix time ms.
+func (s *StrategyState) candleIsStaleAfterStart(ms int64) bool {
+	closedMS := s.CandleMS + s.CandleLengthMS
+	current := ms < closedMS+s.CandleLengthMS // An older candle is that of an earlier strategy.
+	return current && closedMS < s.StartedMS && ms-closedMS > s.CandleLengthMS/10
+}
+
+// sharesTries reports whether the tries of an older long count for l too.
+func (l *PendingLong) sharesTries() bool { return l.ID == "" || l.Below == 0 }
+
+// takeOverTries gives a new long the tries that an older one has had.
+func (l *PendingLong) takeOverTries(older *PendingLong) {
+	if l.sharesTries() {
+		l.Missed = older.Missed
 	}
 }
 
-// endTries denies another try to the buy that is under way, if there is one and why is not "".
-func (s *State) endTries(why reason.Code) {
-	if s.Holds() && s.Position.Qty == 0 {
-		s.Strategy.Opened.Ended = cmp.Or(s.Strategy.Opened.Ended, why)
+// settleLong applies the final outcome of a buy to the long, which is that buy's own or a newer one.
+func (s *State) settleLong(buy *Intent, out *Outcome) {
+	l := s.Strategy.Long
+	missed := out.Result == Cancelled && s.BuyUnfilled // A rejection gets no other try.
+	switch {
+	case l == nil:
+	case missed && (l.Phase == Ordered || l.sharesTries()):
+		s.waitAgain(*l, buy, out)
+	case l.Phase == Ordered:
+		s.Strategy.Long = nil
 	}
 }
 
-// waitAgain turns the long of a buy that has ended unfilled into a waiting long.
-func (s *State) waitAgain(buy *Intent, out *Outcome) {
-	own := &s.Strategy
-	long := &own.Opened
-	if long.Expires == 0 { // No retry was prepared.
-		return
-	}
-	w := &WaitingLong{Expires: long.Expires, Due: true, Missed: long.Missed, Ended: long.Ended}
-	w.Proposal = Proposal{
-		Want: Long, ID: long.ID, Why: long.Why, Size: long.Size, Amount: long.Amount, Below: long.Below,
-		Stop: own.Stop, Target: own.Target, ValidMS: max(long.Expires-long.MS, 0),
-	}
-	w.Missed.Tries++
+// waitAgain counts a buy that has ended unfilled, and lets the long wait for its next try.
+func (s *State) waitAgain(l PendingLong, buy *Intent, out *Outcome) {
+	l.Phase = Waiting
+	l.Due = true
+	l.Missed.Tries++
 	if out.FoundNoOffer() {
-		w.Missed.Limit = buy.Limit
+		l.Missed.Limit = buy.Limit
 	}
 	if out.Transient {
-		w.Missed.Failures++
+		l.Missed.Failures++
 	}
+	s.Strategy.Long = &l
 	switch {
-	case w.Missed.Failures >= maxTries:
+	case l.Missed.Failures >= maxTries:
 		s.OutcomeAnomalies = withAnomaly(s.OutcomeAnomalies, Anomaly{
 			Code: OrderRejected, Args: Args{Side: Buy, Qty: buy.Qty},
 			Detail: Clip("it is the third buy of one signal that the venue did not execute: " + out.Reason),
 		})
-		w = w.end(reason.Quarantined)
-	case w.Missed.Tries >= maxTries:
-		w = w.end(reason.NotFilled)
+		s.endLong(reason.Quarantined)
+	case l.Missed.Tries >= maxTries:
+		s.endLong(reason.NotFilled)
 	}
-	own.Waiting = w
 }

@@ -294,7 +294,7 @@ func (s *State) cancelStop() string {
 // applyStop applies what an outcome means for an exchange stop, apart from booking its fills.
 func (s *State) applyStop(stop *Intent, out *Outcome) {
 	stop.Stop.Edited = cmp.Or(out.Edited, stop.Stop.Edited)
-	if stop.Stop.Edited == 0 { // an edited stop may not have locked the position
+	if stop.Stop.Edited == 0 && out.Result != Filled { // an edited stop may not have locked the position
 		s.Covered.UnlockedMS = max(s.Covered.UnlockedMS, out.VenueMS)
 	}
 	if out.Result == NotFound && stop.Booked.Qty == 0 {
@@ -334,6 +334,7 @@ func (s *State) applyStop(stop *Intent, out *Outcome) {
 		return
 	}
 	s.stopOut(breachOf(why), out.MS)
+	s.backdateExit(out.VenueMS)
 }
 
 // breachOf returns the breach that the specs are told of when an order's outcome begins an exit.

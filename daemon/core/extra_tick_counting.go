@@ -85,6 +85,27 @@ func (s *State) CooldownLeft() uint64 {
 	return max(s.Cooldown.Left, countDown(s.CooldownRest, 1))
 }
 
+// TicksUntilBuy returns after how many regular ticks the cooldown allows a buy, or 0 if it blocks none. It
+// includes the cooldown that the next tick will begin for a sale between ticks. No decision depends on it.
+func (s *State) TicksUntilBuy(p *Params) uint64 {
+	switch left := s.CooldownLeft(); {
+	case s.StoppedOut.Reason != "" && s.Kernel.Holding && p.CooldownTicks > 0:
+		return p.TicksFromSaleToBuy() + 1
+	case left > 0:
+		return left + p.TicksFromSaleToBuy() - p.CooldownTicks
+	}
+	return 0
+}
+
+// TicksFromSaleToBuy returns the number of regular ticks from a sale at a tick until the cooldown allows a
+// buy. A pushed long can start a tick as soon as the cooldown is over. Any other signal needs the next tick.
+func (p *Params) TicksFromSaleToBuy() uint64 {
+	if p.Strategy.Kind == Inbox {
+		return p.CooldownTicks
+	}
+	return p.CooldownTicks + 1
+}
+
 // ResetsAfterUnfilledBuy reports whether the kernel or the cooldown's guard still treats a buy that ended
 // unfilled as a trade.
 func (s *State) ResetsAfterUnfilledBuy() bool {

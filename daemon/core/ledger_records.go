@@ -24,6 +24,8 @@ const LogicVersion = 24
 // Boot is the body of a boot record. It describes everything that the process runs, so a ledger is
 // all that a replay needs.
 type Boot struct {
+	// MS is the Unix time in milliseconds. It is stored in the record's header.
+	MS int64 `json:"-"`
 	// Version of the daemon.
 	Version string `json:"version"`
 	// LogicVersion is the daemon's [LogicVersion]. A record without it has version 0.
@@ -73,7 +75,7 @@ type Boot struct {
 	// written. Records may then be missing, but every submitted buy is in the archive.
 	Archive  string `json:"archive,omitempty"`
 	Restored bool   `json:"restored,omitempty"`
-	// EndsWait is why this boot ends the long that waits, or "": see entry_pending_signal.go.
+	// EndsWait is why this boot ends the long that waits, or "": see entry_pending_long.go.
 	EndsWait reason.Code `json:"ends_wait,omitempty"`
 }
 
@@ -130,7 +132,11 @@ func ApplyBoot(s State, b *Boot) State {
 	s.Specs = specs
 	s.Request = nil
 	s.DeniedUntil = 0
-	s.endWait(b.EndsWait)
+	s.Strategy.StartedMS = 0
+	if b.OnCloses {
+		s.Strategy.StartedMS = b.MS
+	}
+	s.endLong(b.EndsWait)
 	return s
 }
 
@@ -286,9 +292,9 @@ func ApplyCommand(s State, c *Command) State {
 	if c.Policy != nil {
 		s.takePolicy(c.Policy)
 	}
-	s.endWait(s.stoppedBy()) // a resume may follow before the next tick
+	s.endLong(s.stoppedBy()) // a resume may follow before the next tick
 	if c.Halt != "" {
-		s.endWait(reason.AgentStopped)
+		s.endLong(reason.AgentStopped)
 	}
 	if c.KeepsCoins() {
 		s.keepCoins(c)

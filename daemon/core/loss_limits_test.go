@@ -345,8 +345,8 @@ func TestRequestNamesItsLevelsAndItsWorstLoss(t *testing.T) {
 		p := core.Params{Budget: core.Amounts{PerDay: c.limit, Total: 5 * c.limit}}
 		p.Risk.Stops.LossBps = c.stopBps
 		p.Risk.Stops.ProfitBps = c.profitBps
-		r := core.BuyRequest{Qty: one, Ask: 100 * one, Stop: c.stop, Target: c.target}
-		stop, target := r.Levels(&p)
+		r := core.BuyRequest{Qty: one, Ask: 100 * one}
+		stop, target := r.Levels(&p, &core.Proposal{Stop: c.stop, Target: c.target})
 		if got := fmt.Sprint(stop, target, r.WorstLoss(&p, &core.State{}).Rounded()); got != c.want {
 			t.Errorf("%s: want the stop, target and loss %s, got %s", name, c.want, got)
 		}

@@ -98,9 +98,11 @@ func (s *State) OpeningBalances(b *Boot, ms int64) *OpeningBalances {
 			LateAnomaly: s.LateAnomaly,
 		},
 	}
-	o.Strategy.Opened = Opened{}           // a report has no room for it, and quotes no strategy
-	if w := o.Strategy.Waiting; w != nil { // these books only let a new ledger announce its end
-		o.Strategy.Waiting = &WaitingLong{Proposal: Proposal{Below: w.Below}, Ended: reason.LedgerRestored}
+	o.Strategy.Opened = Opened{} // a report has no room for it, and quotes no strategy
+	o.Strategy.ExitedMS = 0
+	o.Strategy.Long = nil
+	if l := s.Strategy.Long.IfWaiting(); l != nil { // these books only let a new ledger announce its end
+		o.Strategy.Long = &PendingLong{Proposal: Proposal{Below: l.Below}, Ended: reason.LedgerRestored}
 	}
 	o.Strategy.Working = "" // a report has no room for it
 	o.Halted = clipJSON(o.Halted, maxReportedHalt)

@@ -88,11 +88,13 @@ func (s *State) adoptSale(a *Adoption, ms int64) {
 	if a.ID == s.Covered.Stop {
 		s.Covered.Stop = ""
 		s.stopOut(breachOf(a.Reason), ms)
+		s.backdateExit(a.ManualSale.EndMS)
 		return
 	}
 	s.Covered.Booked += a.Qty
 	if s.TooLittle(s.Position.Qty-a.Qty-a.ManualSale.BaseFee, a.Reference) {
 		s.stopOut(breachOf(reason.SoldByHand), ms)
+		s.backdateExit(a.ManualSale.EndMS)
 	}
 }
 

@@ -372,7 +372,7 @@ func TestBuyThatTheBalanceCutsBelowTheMinimumLacksFunds(t *testing.T) {
 		o.Account.Quote = val(c.quote)
 		o.Account.Lot = c.lot
 		d := w.tick(o)
-		if got := d.Blocks(&w.state, &o); !slices.Equal(got, []reason.Code{c.want}) {
+		if got := d.Blocks(&core.Params{}, &w.state, &o); !slices.Equal(got, []reason.Code{c.want}) {
 			t.Errorf("%+v: got %v", c, got)
 		}
 	}

@@ -189,7 +189,7 @@ func largestRecords(t *rapid.T, text string) map[string][]byte {
 		tick.Facts.Rules[i].Because = "" // only the first has it
 	}
 	tick.Obs.Clip()
-	tick.Facts.Waiting.Proposal = tick.Obs.Pushed[0] // core clips a response to the same length
+	tick.Facts.Long.Proposal = tick.Obs.Pushed[0] // core clips a response to the same length
 	tick.Obs.Proposal = clipped[core.Proposal](text)
 	tick.NoVerdict = clipped[core.Verdicts](text).Err
 	found := *inflate[core.Anomaly]("") // a tick finds at most a dozen, and each has a few of these arguments
@@ -207,7 +207,7 @@ func largestRecords(t *rapid.T, text string) map[string][]byte {
 	s.OutcomeAnomalies = pending
 	s.Chain = clipped[core.Outcome](text).Chain
 	s.Strategy.Seen = seen(text)
-	s.Strategy.Waiting = tick.Facts.Waiting
+	s.Strategy.Long = tick.Facts.Long
 	s.Halted = clipped[core.Command](text).Halt
 	command := clipped[core.Command](text)
 	command.Policy.Clip()

@@ -96,7 +96,7 @@ func (f *Folded) add(i int, next *Proposal) {
 	}
 	f.Stop = sum.Stop
 	f.Target = sum.Target
-	f.KeepShare = min(cmp.Or(sum.KeepShare, next.KeepShare), cmp.Or(next.KeepShare, sum.KeepShare))
+	f.KeepShare = lowestSet(sum.KeepShare, next.KeepShare)
 	f.Members |= 1 << i
 }
 
@@ -109,29 +109,15 @@ func (p *Proposal) AddLevels(later *Proposal) {
 // HasLevels reports whether the proposal names a stop or a target.
 func (p *Proposal) HasLevels() bool { return p.Stop > 0 || p.Target > 0 }
 
-// amendEarlierLong adds the stop and target of the pushed keeps to the long that waits,
-// and to held, the buy that awaits approval. It returns the amended held, which may be nil.
-func (f *Facts) amendEarlierLong(s *State, o *Observation, held *BuyRequest) *BuyRequest {
-	f.Waiting = s.Strategy.Waiting
-	if len(o.Pushed) == 0 || f.Waiting == nil && held == nil {
-		return held
+// amendEarlierLong adds the stop and target of the pushed keeps to the long of an earlier tick.
+func (f *Facts) amendEarlierLong(s *State, o *Observation) {
+	if len(o.Pushed) == 0 || f.Long == nil {
+		return
 	}
-	keeps := Fold(o.Pushed, s.Strategy.Seen, false).Keeps
-	if !keeps.HasLevels() {
-		return held
+	if keeps := Fold(o.Pushed, s.Strategy.Seen, false).Keeps; keeps.HasLevels() {
+		f.Long = new(*f.Long)
+		f.Long.AddLevels(&keeps)
 	}
-	if f.Waiting != nil {
-		f.Waiting = new(*f.Waiting)
-		f.Waiting.AddLevels(&keeps)
-	}
-	if held != nil {
-		long := held.proposal()
-		long.AddLevels(&keeps)
-		held = new(*held)
-		held.Stop = long.Stop
-		held.Target = long.Target
-	}
-	return held
 }
 
 // Signal returns the proposal that arrived at the tick and counted, or nil. Of several pushed

@@ -39,13 +39,17 @@ func effectOf(w *world, s core.State, pushed []core.Proposal) string {
 	f := w.tick(o).Facts
 	words := []string{string(f.Want)}
 	own := w.state.Strategy
-	if f.Waiting != nil {
+	if f.Long.IfWaiting() != nil {
 		words[0] = "wait"
-		own.Stop = f.Waiting.Stop
-		own.Target = f.Waiting.Target
+		own.Stop = f.Long.Stop
+		own.Target = f.Long.Target
+	}
+	var ordered core.Proposal
+	if f.Long.In(core.Ordered) {
+		ordered = f.Long.Proposal
 	}
 	names := []string{"size", "amount", "stop", "target", "hold"}
-	for i, v := range []fixed.Value{own.Opened.Size, own.Opened.Amount, own.Stop, own.Target, own.ScaleOut.KeepShare} {
+	for i, v := range []fixed.Value{ordered.Size, ordered.Amount, own.Stop, own.Target, own.ScaleOut.KeepShare} {
 		if v != 0 {
 			words = append(words, fmt.Sprint(names[i], "=", v))
 		}

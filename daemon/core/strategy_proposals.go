@@ -34,7 +34,7 @@ type Proposal struct {
 	// Amount is the most that a Long spends, with its fee and slippage, in quote units; 0 for no such limit.
 	Amount fixed.Value `json:"amount,omitzero"`
 	// Below is the ask for which a Long waits, for up to ValidMS milliseconds; 0 if it buys at once. See
-	// entry_pending_signal.go.
+	// entry_pending_long.go.
 	Below   fixed.Value `json:"below,omitzero"`
 	ValidMS int64       `json:"valid_ms,omitzero"`
 	// KeepShare is the share of the bought quantity that a Keep holds on to; 0 for no change. See exit_partial.go.
@@ -106,32 +106,28 @@ type StrategyState struct {
 	Opened Opened `json:"opened,omitzero"`
 	// ScaleOut is the share of the position to hold: see exit_partial.go.
 	ScaleOut ScaleOut `json:"scale_out,omitzero"`
-	// Waiting is the long that waits for its price or its try, or nil: see entry_pending_signal.go.
-	Waiting *WaitingLong `json:"waiting,omitempty"`
+	// Long is the long whose buy has not filled yet, or nil: see entry_pending_long.go.
+	Long *PendingLong `json:"waiting,omitempty"`
+	// ExitedMS is when an exit began that no tick has seen yet, in Unix milliseconds, or 0. The next tick
+	// ends any long that arrived before it, even one that was still in the inbox.
+	ExitedMS int64 `json:"exited,omitzero"`
+	// StartedMS is the Unix time in milliseconds of the last boot. It is 0 without live candles.
+	StartedMS int64 `json:"started,omitzero"`
 }
 
-// Opened holds the details of the position's entry. They are sent to the strategy, and repeat a buy
-// that did not fill: see entry_retries.go.
+// Opened holds the details of the position's entry, which are sent to the strategy.
 type Opened struct {
 	// MS is the Unix time in milliseconds of the tick that ordered the buy.
 	MS int64 `json:"ms"`
-	// ID, Why, Size, Amount and Below are those of the proposal.
-	ID     string      `json:"id,omitempty"`
-	Why    string      `json:"why,omitempty"`
-	Size   fixed.Value `json:"size,omitzero"`
-	Amount fixed.Value `json:"amount,omitzero"`
-	Below  fixed.Value `json:"below,omitzero"`
-	// Expires, Missed and Ended are those of the WaitingLong that follows if the buy does not fill.
-	Expires int64       `json:"expires,omitzero"`
-	Missed  Missed      `json:"missed,omitzero"`
-	Ended   reason.Code `json:"ended,omitempty"`
+	// Why is the reason of the long.
+	Why string `json:"why,omitempty"`
 }
 
 // IsZero reports whether the state is empty, in which case records omit it.
 func (s StrategyState) IsZero() bool {
-	flags := s.Heard || s.Stopped || s.Paused || s.Exiting || s.Waiting != nil
-	position := s.Stop != 0 || s.Target != 0 || s.Opened != Opened{} || s.ScaleOut != ScaleOut{}
-	candle := s.CandleMS != 0 || s.CandleLengthMS != 0 || s.Unanswered != Unanswered{}
+	flags := s.Heard || s.Stopped || s.Paused || s.Exiting || s.Long != nil
+	position := s.Stop != 0 || s.Target != 0 || s.ExitedMS != 0 || s.Opened != Opened{} || s.ScaleOut != ScaleOut{}
+	candle := s.CandleMS != 0 || s.CandleLengthMS != 0 || s.StartedMS != 0 || s.Unanswered != Unanswered{}
 	signals := len(s.Seen) > 0 || s.Silent > 0 || s.Working != ""
 	return !flags && !position && !candle && !signals
 }
@@ -147,30 +143,28 @@ const maxSeen = 256
 // facts as from a second Assess. With the built-in signal, the market bits are already set, and
 // Propose only handles the approval and the owner's share to hold.
 func (f *Facts) Propose(p *Params, s *State, o *Observation) {
-	held := s.RequestAt(o.MS)
 	if p.Strategy.Kind == "" {
-		f.proposeBuiltIn(p, s, o, held)
+		f.proposeBuiltIn(p, s, o)
 		return
 	}
 	got := f.takeSignal(p, s, o)
 	f.continueExit(s, o)
 	f.denyLong(s, o)
-	held = f.amendEarlierLong(s, o, held)
-	got, held = f.awaitEntry(s, o, got, held)
-	got = f.repeatRequest(got, held)
+	got, held := f.followLong(s, o, got)
 	f.applyLevels(s, o, got)
-	var long Proposal
+	f.entry = Proposal{}
 	if f.Want == Long {
-		long = *got
+		f.entry = *got
 	}
-	f.sizeLong(p, s, o, &long, held)
+	f.sizeLong(p, s, o, &f.entry, held)
 	f.setMarketBits(s)
-	f.awaitApproval(p, s, o, &long, held)
+	f.awaitApproval(p, s, o, held)
 }
 
-// proposeBuiltIn is Propose for the built-in signal. held is the buy that awaits approval, or nil.
-func (f *Facts) proposeBuiltIn(p *Params, s *State, o *Observation, held *BuyRequest) {
+// proposeBuiltIn is Propose for the built-in signal.
+func (f *Facts) proposeBuiltIn(p *Params, s *State, o *Observation) {
 	f.strategy.noteResponse(p)
+	held := f.carryLong(s, o)
 	if held != nil {
 		f.Market = entryBits
 	}
@@ -179,14 +173,12 @@ func (f *Facts) proposeBuiltIn(p *Params, s *State, o *Observation, held *BuyReq
 		f.strategy.Opened = s.Strategy.Opened
 		f.reduceBuiltIn(p, s)
 	}
-	// The IDs of an earlier strategy stay used, and the tick records the end of its waiting long.
+	// The IDs of an earlier strategy stay used, and the tick records the end of its long.
 	f.strategy.Seen = s.Strategy.Seen
-	f.Waiting = s.Strategy.Waiting
-	if w := f.Waiting; w != nil && (w.Below > 0 || w.ID != "") {
-		f.Waiting = w.end(reason.StrategyChanged)
+	if l := f.Long; l != nil && (l.Below > 0 || l.ID != "") {
+		f.Long = l.end(reason.StrategyChanged)
 	}
-	f.endWait(o)
-	f.awaitApproval(p, s, o, &Proposal{}, held)
+	f.awaitApproval(p, s, o, held)
 }
 
 // setWant sets the target position. why is "" if the target is what the strategy has proposed.
@@ -199,6 +191,7 @@ func (f *Facts) setWant(want Want, why reason.Code) {
 // counts, or nil.
 func (f *Facts) takeSignal(p *Params, s *State, o *Observation) *Proposal {
 	f.strategy = s.Strategy
+	f.strategy.ExitedMS = 0
 	f.strategy.Heard = o.Extra && (s.Strategy.Heard || len(o.Pushed) > 0)
 	f.trackCandle(s, o)
 	// Apply a stop-loss hit and the proposal in chronological order. A hit between ticks precedes
@@ -280,21 +273,11 @@ func (f *Facts) denyLong(s *State, o *Observation) {
 	}
 }
 
-// repeatRequest lets the long that awaits approval count in place of got, unless the strategy wants
-// to be flat. It returns the proposal that is in effect. got and held may be nil.
-func (f *Facts) repeatRequest(got *Proposal, held *BuyRequest) *Proposal {
-	if held == nil || f.Want == Flat {
-		return got
-	}
-	f.setWant(Long, "")
-	return held.proposal()
-}
-
 // sizeLong fits the buy to the terms of long, which is zero if no long is in effect.
 func (f *Facts) sizeLong(p *Params, s *State, o *Observation, long *Proposal, held *BuyRequest) {
 	// An earlier call of Propose may have sized the buy for a long that awaits approval or its price.
 	// The strategy may since have withdrawn that long by responding flat.
-	waited := s.Request != nil || s.Strategy.Waiting != nil
+	waited := s.Request != nil || s.Strategy.Long != nil
 	if long.Size > 0 || long.Amount > 0 || waited {
 		// Assess has already reported any overflow, when it sized a full buy.
 		_ = f.sizeBuy(p, s, o, long, held)
@@ -350,8 +333,7 @@ func (f *Facts) applyLevels(s *State, o *Observation, got *Proposal) {
 	default:
 		own.Stop = got.Stop
 		own.Target = got.Target
-		own.Opened = Opened{MS: o.MS, Why: clipJSON(got.Why, maxShortText), Size: got.Size, Amount: got.Amount}
-		own.Opened.Below = got.Below
+		own.Opened = Opened{MS: o.MS, Why: clipJSON(got.Why, maxShortText)}
 	}
 }
 

@@ -135,7 +135,7 @@ type Observation struct {
 	// Extra marks a tick between the regular ones: see extra_tick_counting.go.
 	Extra bool `json:"extra,omitempty"`
 	// TransientFault is true if a problem that can pass by itself, such as an outage, blocks buys. A long
-	// then waits for its try: see entry_pending_signal.go.
+	// then waits for its try: see entry_pending_long.go.
 	TransientFault bool `json:"trouble,omitempty"`
 	// CooldownSkipped is the number of ticks to deduct from the cooldown because they never ran,
 	// for example while the machine was asleep.

@@ -56,10 +56,10 @@ func TestBlocksListsEverythingThatBlocksBuys(t *testing.T) {
 		"0 the specs are not proven",
 		"0 the Tau binary does not work | exit 1",
 		"0 the market is not open | cancel_only",
-		"1 the cooldown after the last sale has 2 ticks left",
+		"1 the cooldown after the last sale has 3 ticks left",
 	}
 	var got []string
-	for _, b := range new(Units).Blocks(d, s, o) {
+	for _, b := range new(Units).Blocks(d, &core.Params{}, s, o) {
 		got = append(got, strings.TrimSuffix(fmt.Sprint(b.Kind, " ", b.Message, " | ", b.Detail), " | "))
 	}
 	if !slices.Equal(got, want) {
@@ -82,7 +82,7 @@ func TestBlockKeepsOutsideTextOutOfItsMessage(t *testing.T) {
 	}
 	d.Facts.Warnings = d.Anomalies
 	var got []reason.Code
-	for _, b := range new(Units).Blocks(d, &core.State{}, o) {
+	for _, b := range new(Units).Blocks(d, &core.Params{}, &core.State{}, o) {
 		if strings.Contains(b.Message, outside) {
 			t.Errorf("%s: want only our own words, got %q", b.Code, b.Message)
 		}
@@ -101,7 +101,7 @@ func TestBlockKeepsOutsideTextOutOfItsMessage(t *testing.T) {
 
 func TestBlocksShowNoCooldownBeforeTheSale(t *testing.T) {
 	s := &core.State{CooldownRest: 3, Position: core.Position{Qty: 1}}
-	for _, b := range (Units{}).Blocks(&core.Decision{}, s, &core.Observation{}) {
+	for _, b := range (Units{}).Blocks(&core.Decision{}, &core.Params{}, s, &core.Observation{}) {
 		if b.Code == reason.Cooldown {
 			t.Errorf("want no cooldown while the exit is pending, got %q", b.Message)
 		}

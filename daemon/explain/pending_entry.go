@@ -18,7 +18,7 @@ func (u Units) Waiting(below string, expires int64) string {
 
 // WaitEnded says why the tick's waiting long has ended without a buy.
 func (u Units) WaitEnded(t *core.Tick) string {
-	w := t.Facts.Waiting
+	w := t.Facts.Long
 	why := u.InTick(w.Ended, t)
 	if w.Below > 0 {
 		return "no longer waiting to buy at or below " + u.price(w.Below) + ", because " + why

@@ -75,8 +75,28 @@ func (u Units) InTick(c reason.Code, t *core.Tick) string {
 	if c == reason.StaleCandle && t.Obs.Response.Late && !t.Obs.Response.Stale {
 		return SoldSinceCandle
 	}
+	if c == reason.LevelReached {
+		return u.levelReached(t)
+	}
 	v := u.tickValues(t.Facts, t.Obs, &t.Quarantine)
 	return v.blocked(c)
+}
+
+// levelReached says which of its own levels has kept the long of t from buying.
+func (u Units) levelReached(t *core.Tick) string {
+	long := t.Signal()
+	if l := t.Facts.Long; l != nil && l.Ended != reason.NewerLong {
+		long = &l.Proposal
+	}
+	const reached = "the price of %s has already reached the %s of %s"
+	switch ask := t.Facts.Ask(); {
+	case long == nil || !long.HasLevels():
+		return Reason(reason.LevelReached)
+	case long.Target > 0 && long.Target <= ask:
+		return fmt.Sprintf(reached, u.price(ask), "target", u.price(long.Target))
+	default:
+		return fmt.Sprintf(reached, u.price(t.Facts.Price), "stop", u.price(long.Stop))
+	}
 }
 
 // SoldSinceCandle is why a late long does not buy back a position that was held at its candle's close.

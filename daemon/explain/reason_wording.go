@@ -98,6 +98,8 @@ var reasons = map[reason.Code]string{
 	reason.LongWithdrawn:     "the strategy has withdrawn its buy signal",
 	reason.NewerLong:         "a newer buy signal has replaced it",
 	reason.FellThroughStop:   "the price fell to the buy signal's own stop price",
+	reason.SoldSinceLong:     "the signal arrived before the last position's sale began",
+	reason.ApprovalLapsed:    "its request for approval has lapsed",
 	reason.ApprovalDenied:    "the owner denied the buy",
 	reason.AgentStopped:      "the agent was told to stop buying",
 	reason.LedgerRestored:    "the ledger may have lost its last records",

@@ -25,7 +25,7 @@ func Rule(v *rules.Verdict) string {
 	}
 	text := fmt.Sprintf("rule %s fired at %s%s", v.Name, minute(v.Since), because)
 	if v.Until != 0 {
-		text += " and lasts until " + minute(v.Until)
+		text += " and lasts until " + minute(v.Until+59_999) // rounded up, so that the pause is over by then
 	}
 	return text
 }

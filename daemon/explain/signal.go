@@ -31,8 +31,8 @@ func (u Units) describeTarget(t *core.Tick) (code, text string) {
 	switch {
 	case t.Facts.Want == "":
 		return describeSignal(t)
-	case t.Facts.Waiting.Waits(t.Obs.MS) && t.Facts.Want == core.Long:
-		got = &t.Facts.Waiting.Proposal
+	case t.Facts.Long.Live() && t.Facts.Want == core.Long:
+		got = &t.Facts.Long.Proposal
 	case got == nil && len(pushed) > 0:
 		return "nothingNew", "the strategy pushed nothing new"
 	case t.Obs.Unlock:

@@ -95,7 +95,7 @@ func (u Units) describeTick(t *core.Tick, result phrase) Explanation {
 	if targetCode == noProposal && result.code == idle {
 		result.text = ""
 	}
-	if targetCode == noProposal && (t.Act != nil || t.Facts.Waiting != nil || t.Request != nil) {
+	if targetCode == noProposal && (t.Act != nil || t.Facts.Long.IfWaiting() != nil || t.Request != nil) {
 		target = ""
 	}
 	codes := []string{targetCode, result.code, CauseCode(result.cause, t)}
@@ -231,7 +231,7 @@ func (u Units) whyFlat(t *core.Tick) phrase {
 	if r := t.Request; r != nil {
 		return phrase{code: fmt.Sprint("request/", r.Approved), text: u.describeRequest(r)}
 	}
-	switch w := t.Facts.Waiting; {
+	switch w := t.Facts.Long.IfWaiting(); {
 	case w == nil || w.Ended == reason.NewerLong:
 	case w.Below == 0 && w.Ended == "":
 		text := u.Waiting("", w.Expires)

@@ -10,6 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
@@ -73,7 +74,7 @@ func TestPushedLongWaitsForOneTry(t *testing.T) {
 			a.playLong(c.script)
 			var ended []reason.Code
 			for _, tick := range a.Ticks() {
-				if w := tick.Facts.Waiting; w != nil && w.Ended != "" {
+				if w := tick.Facts.Long; w != nil && w.Ended != "" {
 					ended = append(ended, w.Ended)
 				}
 			}
@@ -93,4 +94,46 @@ func TestLongThatIsPushedDuringASaleBuysAfterIt(t *testing.T) {
 		"cooldown or another limit blocks it. The signal waits for that sale for up to 5 minutes")
 	a.playLong("well 1m")
 	a.expectHeld("2")
+}
+
+func TestOlderLongBuysNeitherAfterANewerOneNorAfterAnExit(t *testing.T) {
+	t.Parallel()
+	for script, held := range map[string]string{
+		"unsent long well long&below=90 2m":                     "0",
+		"unsent long well long&below=90 2m @90 keep":            "4",
+		"unsent long well long&size=0.5 2m":                     "2",
+		"unanswered long long&size=0.5 well 2m":                 "4",
+		"unanswered long long&below=99 well 2m flat @99 keep":   "0",
+		"long 1m down long well @96.5 2m":                       "0",
+		"long 1m down long @96.5 20s well 2m":                   "0",
+		"long 1m @96.5 20s long 2m":                             "4",
+		"long 1m down long&below=99 well @96.5 2m keep 2m keep": "0",
+	} {
+		t.Run(script, func(t *testing.T) {
+			a, _ := playLongScript(t, "tick: {interval: 1h}", strings.Fields(script))
+			a.expectHeld(held)
+		})
+	}
+}
+
+func TestNewerLongTakesOverARequestWithTheStricterTerms(t *testing.T) {
+	t.Parallel()
+	for script, want := range map[string][2]string{
+		"long&stop=98&target=120 long&size=0.5":        {"2", "98 120"},
+		"long&size=0.5&stop=98 long&stop=90":           {"2", "98 0"},
+		"long&amount=150 long&stop=98&target=110":      {"1.49", "98 110"},
+		"long&size=0.5&target=120 long&amount=50 keep": {"0.49", "0 120"},
+	} {
+		t.Run(script, func(t *testing.T) {
+			a := newPusher(t, withApproval)
+			first, later, _ := strings.Cut(script, " ")
+			a.send(first)
+			id := waitingID(a.Agent)
+			a.playLong(later)
+			request(a.Agent, a.data, command.Request{Approve: id})
+			a.Tick(1)
+			a.expectHeld(want[0])
+			a.expectLevels(want[1])
+		})
+	}
 }

@@ -77,6 +77,27 @@ func TestLostBuyOfACandleIsDecidedAgainUntilItsThirdFailure(t *testing.T) {
 	}
 }
 
+func TestRetryAfterARestartNeedsACandleAsYoungAsAFirstTry(t *testing.T) {
+	for sinceClose, want := range map[time.Duration]retryResult{
+		3 * time.Second:  {Buys: 2, Holding: true},
+		42 * time.Second: {Buys: 1},
+	} {
+		a := newCandleAgent(t, core.Long)
+		a.Stop()
+		a.UseVenue(&busyMarket{a.UseMarket(paper.Config{}), 1})
+		a.Start()
+		a.poll()
+		a.Tick(1)
+		a.Stop()
+		a.Clock.Advance(a.Clock.Now().Truncate(time.Minute).Add(sinceClose).Sub(a.Clock.Now()))
+		a.Start()
+		for range 3 { // The kernel needs two ticks to forget the first try.
+			a.tickNow()
+		}
+		expectRetries(a.Agent, want)
+	}
+}
+
 func (*strictVenue) Ask(context.Context) (fixed.Value, error) { return 103 * fixed.One, nil }
 
 func TestMissedBuyHasThreeTriesAndIsThenReportedOnce(t *testing.T) {

@@ -52,7 +52,7 @@ func TestReplyToAPushSaysWhatTheTickThenDoes(t *testing.T) {
 		{"long", "keep&stop=98 keep&hold=0.5", half + stop, true, "2", "98 0"},
 		{"long", "keep&stop=98 keep", updates + stop, true, "4", "98 0"},
 		{"long", "keep&stop=98 long",
-			"buys nothing while the position is held, and buys only if it has been sold by then" + stop,
+			"buys nothing, unless the position was sold before this signal arrived" + stop,
 			true, "4", "98 0"},
 		{"long&stop=98", "keep&stop=90&target=120", updates + stop + ", and its target 120", true, "4", "98 120"},
 		{"long&stop=98", "keep", "changes nothing, because the proposal is keep" + stop, false, "4", "98 0"},
@@ -101,11 +101,12 @@ func TestKeepAmendsALongThatAwaitsApproval(t *testing.T) {
 	a.send("long&stop=97&size=0.5")
 	id := waitingID(a.Agent)
 	a.expectMessage(a.send("keep&stop=98", "long&stop=99"),
-		"ignores the new long if the earlier one still awaits approval. The strategy's stop will be 98")
+		"lets this long take over the open request for approval, which can make that buy smaller but never larger. "+
+			"The strategy's stop will be 99")
 	a.expectMessage(a.send("keep&stop=90&target=120"),
-		"leaves the earlier long in force. The strategy's stop will be 98, and its target 120")
+		"leaves the earlier long in force. The strategy's stop will be 99, and its target 120")
 	request(a.Agent, a.data, command.Request{Approve: id})
 	a.Tick(1)
 	a.expectHeld("2")
-	a.expectLevels("98 120")
+	a.expectLevels("99 120")
 }

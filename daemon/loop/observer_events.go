@@ -175,6 +175,15 @@ func (l *Loop) emit(obs *core.Observation, d *core.Decision, took time.Duration)
 	}
 }
 
+// NowMS returns the Unix time in milliseconds on the clock of the loop's ticks. It is 0 for a Status that no
+// loop has made.
+func (s *Status) NowMS() int64 {
+	if s.loop == nil {
+		return 0
+	}
+	return s.loop.Clock.Wall().UnixMilli()
+}
+
 // MissedBuy describes a signal whose buys have all ended without a fill.
 type MissedBuy struct {
 	// Tries and Limit are those of core.Missed.
@@ -187,7 +196,7 @@ type MissedBuy struct {
 // missedBuy returns the signal that this tick gave up, with the venue's ask. Call it
 // once the tick's duration is measured, so that a slow response starts no quarantine.
 func (l *Loop) missedBuy(ctx context.Context) (missed MissedBuy) {
-	w := l.decision.Facts.Waiting
+	w := l.decision.Facts.Long.IfWaiting()
 	if w == nil || w.Missed.Tries == 0 {
 		return missed
 	}

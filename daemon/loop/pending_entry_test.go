@@ -79,7 +79,7 @@ func TestWaitingLongBuysAtItsPriceUnlessItHasEnded(t *testing.T) {
 			c.meanwhile(a)
 			a.Tick(1)
 			a.expectHeld("0")
-			if got := a.LastTick().Facts.Waiting; got.Ended != c.ended {
+			if got := a.LastTick().Facts.Long; got.Ended != c.ended {
 				t.Errorf("want the end %q, got %+v", c.ended, got)
 			}
 			a.Lease.Command.Flatten = false
@@ -143,7 +143,7 @@ func TestWaitingLongAsksForApprovalAtItsPrice(t *testing.T) {
 		"denied": {func(a *pusher) {
 			request(a.Agent, a.data, command.Request{Deny: waitingID(a.Agent)})
 			a.Tick(1)
-			if got := a.LastTick().Facts.Waiting.Ended; got != reason.ApprovalDenied {
+			if got := a.LastTick().Facts.Long.Ended; got != reason.ApprovalDenied {
 				a.T.Errorf("want the denial to end the long, got %q", got)
 			}
 		}, "0"},
@@ -261,7 +261,7 @@ func TestWaitingLongEndsAtAStartThatMayLackRecordsOrHasAnotherStrategy(t *testin
 			c.stop(a)
 			a.Start()
 			a.Tick(1)
-			if got := a.LastTick().Facts.Waiting; got == nil || got.Ended != c.ended {
+			if got := a.LastTick().Facts.Long; got == nil || got.Ended != c.ended {
 				t.Errorf("want the end %q, got %+v", c.ended, got)
 			}
 			a.Clock.Advance(time.Minute)

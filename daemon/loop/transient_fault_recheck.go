@@ -16,7 +16,7 @@ import (
 //  3. A flat agent leaves its candle for the first tick without a fault, as if the candle were late.
 //     So the strategy sees it once, when its signal can count.
 //  4. A late response waits for a tick without a fault too: see strategy_follow_up.go. So does a long that
-//     was pushed, or whose buy ended unfilled: see core/entry_pending_signal.go.
+//     was pushed, or whose buy ended unfilled: see core/entry_pending_long.go.
 //  5. No cooldown follows an unfilled buy. With a user strategy, sleep and downtime count towards a
 //     cooldown, and towards the age of a position.
 

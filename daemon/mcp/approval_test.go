@@ -10,17 +10,20 @@ func TestLongAwaitsApprovalAndIsThenOrderedOrDenied(t *testing.T) {
 	r.history.Now = r.Clock.Now
 	r.decide("long", "withdrawn", `"outcome":"awaiting_approval"`)
 	r.decide("flat", "no", `"outcome":"no_change"`)
-	r.expect("get_proposal", `{"id": "withdrawn"}`, `"outcome":"denied"`, "has lapsed")
+	r.expect("get_proposal", `{"id": "withdrawn"}`, `"outcome":"denied"`, `"reason":"LongWithdrawn"`)
 
 	r.decide("long", "expires", `"outcome":"awaiting_approval"`)
 	r.Idle(10 * time.Minute)
-	r.expect("get_proposal", `{"id": "expires"}`, `"outcome":"denied","tick"`, "has lapsed") // no reason code
+	r.publish()
+	r.expect("get_status", `{}`, `"canBuy":true`)
+	r.expect("get_proposal", `{"id": "expires"}`, `"outcome":"denied"`, "has lapsed")
+	r.tick(1)
 
-	r.decide("long", "approved", `"outcome":"awaiting_approval"`)
-	r.decide("long", "impatient", `"outcome":"superseded"`)
+	r.signal("first", `"want": "long", "size": 0.5`, `"outcome":"awaiting_approval"`)
+	r.decide("long", "approved", `"outcome":"awaiting_approval"`, "keeps the smaller size or amount")
+	r.expect("get_proposal", `{"id": "first"}`, `"outcome":"denied"`, `"reason":"NewerLong"`)
 	r.expect("get_status", `{}`, `"buyRequest":{"approved":false,`)
 	r.Lease.Command.Approve = r.State().Request.ID
 	r.tick(2)
-	r.expect("get_proposal", `{"id": "approved"}`, `"outcome":"ordered"`, `"status":"filled"`, "as approved")
-	r.expect("get_proposal", `{"id": "approved"}`, ": Ordered a buy")
+	r.expect("get_proposal", `{"id": "approved"}`, `"outcome":"ordered"`, `"status":"filled"`, "bought 0.5 ETH")
 }

@@ -3,13 +3,11 @@ package mcp
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
-	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
 )
@@ -44,38 +42,38 @@ func publicCode(code reason.Code) reason.Code {
 	return code
 }
 
-// mergeCooldowns returns the blocks with at most one cooldown, which is the owner's if that applies.
+// mergeCooldowns returns the blocks with at most one cooldown, which is the owner's if that applies. The
+// kernel's reset after a sale is no block for a model, because its long starts that reset and then buys.
 func mergeCooldowns(blocks []v1alpha1.Block) []v1alpha1.Block {
-	isCooldown := func(b v1alpha1.Block) bool { return reason.Code(b.Code) == reason.Cooldown }
-	isInternal := func(b v1alpha1.Block) bool {
-		return b.Kind == v1alpha1.BlockTrade && publicCode(reason.Code(b.Code)) != reason.Code(b.Code)
+	has := func(code reason.Code) bool {
+		return slices.ContainsFunc(blocks, func(b v1alpha1.Block) bool { return reason.Code(b.Code) == code })
 	}
-	public := slices.DeleteFunc(slices.Clone(blocks), isInternal)
-	if len(public) == len(blocks) || slices.ContainsFunc(public, isCooldown) {
+	public := slices.DeleteFunc(slices.Clone(blocks), func(b v1alpha1.Block) bool {
+		return b.Kind == v1alpha1.BlockTrade && publicCode(reason.Code(b.Code)) != reason.Code(b.Code)
+	})
+	if len(public) == len(blocks) || !has(reason.BurnPending) || has(reason.Cooldown) {
 		return public
 	}
 	return append(public, v1alpha1.Block{
-		Code: string(reason.Cooldown), Kind: v1alpha1.BlockTrade, Message: explain.Reason(reason.NonceSet),
+		Code: string(reason.Cooldown), Kind: v1alpha1.BlockTrade, Message: explain.Reason(reason.BurnPending),
 	})
 }
 
 // knownDenial returns the denial of a long that the status already shows as blocked, or nil. Unlike a
 // webhook's sender, a model reads the reply, and can decide again when the block has ended.
-func (in *proposeInput) knownDenial(s *report.Status) *proposal {
+func (in *proposeInput) knownDenial(s *report.Status) *reply {
 	r := s.Report
 	setsLevels := r.Position.Cost != "" && (in.Stop != nil || in.Target != nil)
 	i := slices.IndexFunc(r.Blocks, in.deniedBy)
-	if in.Want != core.Long || setsLevels || i < 0 {
+	replacesLong := r.WaitingLong != nil || r.BuyRequest != nil // Only a tick can end the earlier long.
+	if in.Want != core.Long || setsLevels || replacesLong || i < 0 {
 		return nil
 	}
-	p := &proposal{ID: in.ID, Want: in.Want, Outcome: history.Denied, Tick: uint64(r.Tick)}
+	p := &reply{ID: in.ID, Want: in.Want, Outcome: history.Denied, Tick: uint64(r.Tick)}
 	b := forModel(r.Blocks[i], &p.Untrusted)
 	p.Reason = reason.Code(b.Code)
-	p.Message = explain.Sentences("nothing was bought, because "+b.Cause(),
-		"the agent has dropped this proposal, and will not retry it", b.Remedy)
-	if earlier := wording.WaitingLong(explain.UnitsOf(s.Market), r.WaitingLong, time.Now()); earlier != "" {
-		p.Message = explain.Sentences(p.Message, "your earlier long can still buy, unless you propose flat", earlier)
-	}
+	p.Message = explain.Sentences("this proposal bought nothing, because "+b.Cause(),
+		"the agent has dropped it, and will not retry it", b.Remedy)
 	return p
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 // loosens matches advice to change a limit. rig.call looks for it in every result of every test.
@@ -56,7 +57,7 @@ func TestNoReasonAdvisesAModelToLoosenALimit(t *testing.T) {
 }
 
 func TestKnownDenialNeedsNoTickAndNeverBuysLater(t *testing.T) {
-	r := newRig(t, "risk: {cooldownTicks: 3}")
+	r := newRig(t, "risk: {cooldownTicks: 5}")
 	r.Clock.Advance(time.Since(r.Clock.Now())) // a waiting long expires by the real clock
 	r.decide("long", "a")
 	r.decide("long", "b", `"outcome":"denied"`, "PositionOpen")
@@ -66,7 +67,9 @@ func TestKnownDenialNeedsNoTickAndNeverBuysLater(t *testing.T) {
 	r.expect("explain_tick", `{}`, "was denied at once")
 	r.expect("propose", `{"want": "long", "id": "e", "why": "a dip", "below": 90}`, `"outcome":"pending"`)
 	r.tick(1)
-	r.propose("long", "f", `"outcome":"denied"`, "Your earlier long can still buy")
+	r.decide("long", "f", `"outcome":"denied"`, "Cooldown")
+	r.expect("get_proposal", `{"id": "e"}`, `"reason":"NewerLong"`)
+	r.Price = agenttest.At("90")
 	r.tick(4)
 	if !r.Flat() {
 		t.Errorf("want no buy, got %+v", r.State().Position)
@@ -84,14 +87,15 @@ func TestLongRightAfterATradeIsToldThatItMayStillCount(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 0}")
 	r.decide("long", "a")
 	r.decide("flat", "b")
+	r.expect("get_status", `{}`, `"canBuy":true`)
 	r.history.Now = r.Clock.Now
-	r.decide("long", "c", `"outcome":"delayed"`, "can still buy within 5 minutes")
+	r.decide("long", "c", `"outcome":"delayed"`, "keeps trying for a few minutes")
 	r.tick(1)
 	r.expect("get_proposal", `{"id": "c"}`, `"outcome":"ordered"`)
 }
 
 func TestStatusShowsOneCooldownAfterASale(t *testing.T) {
-	r := newRig(t)
+	r := newRig(t, "risk: {cooldownTicks: 3}")
 	r.decide("long", "buy")
 	r.decide("flat", "sell")
 	got := r.call("get_status", `{}`).Content[0].(*sdk.TextContent).Text

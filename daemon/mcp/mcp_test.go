@@ -103,6 +103,11 @@ func (r *rig) connect() {
 // tick runs n ticks, and publishes them on the status port.
 func (r *rig) tick(n int) {
 	r.Tick(n)
+	r.publish()
+}
+
+// publish shows the latest records and the status on the status port.
+func (r *rig) publish() {
 	for _, rec := range r.Records()[r.shown:] {
 		r.shown++
 		if rec.Kind == ledger.KindTick {
@@ -119,7 +124,10 @@ func (r *rig) tick(n int) {
 		if rec.Kind == ledger.KindOutcome {
 			var o core.Outcome
 			r.Must(json.Unmarshal(rec.Body(), &o))
-			r.history.Outcome(&o)
+			r.history.Outcome(rec.Seq, &o, history.BooksOf(rec.Body()))
+		}
+		if rec.Kind == ledger.KindCommand {
+			r.history.Command(history.BooksOf(rec.Body()))
 		}
 	}
 	s := r.Server.Status()

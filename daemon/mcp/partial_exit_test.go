@@ -21,7 +21,7 @@ func TestPartialExitReturnsItsFillOrItsDenial(t *testing.T) {
 	r.signal("early", `"want": "keep", "hold": 0.5`, `"outcome":"denied"`, `"reason":"NoPosition"`)
 	r.decide("long", "buy")
 	r.signal("half", `"want": "keep", "hold": 0.5`,
-		`"outcome":"ordered"`, `"quantity":"0.5"`, `"status":"filled"`, "so that a part can be sold")
+		`"outcome":"ordered"`, `"quantity":"0.5"`, `"status":"filled"`, "sold 0.5 ETH at 100 USD")
 	r.signal("again", `"want": "keep", "hold": 0.5`, `"outcome":"no_change"`)
 	r.expect("get_status", `{}`, `"position":"0.5"`, "keeps 50 % of what it bought")
 }

@@ -123,7 +123,7 @@ func (a *agent) getStatus(
 		PnL:              amounts.PnL,
 		PnLToday:         amounts.PnLToday,
 		LastDecision:     lastDecision(&h.Ticks[0]),
-		CanBuy:           r.Ticked() && len(r.Blocks) == 0,
+		CanBuy:           r.Ticked() && len(mergeCooldowns(r.Blocks)) == 0,
 		Limits:           s.Limits,
 		Untrusted:        slices.Clone(h.Ticks[0].Untrusted), // addProblems adds to it
 	}

@@ -33,8 +33,10 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 	}
 	units := explain.UnitsAt(status.Boot)
 	losses := wording.LossesOf(units, report, report.Time().UTC())
-	decision := r.last.decision.WithLosses(&status.Boot.Params, status.State, &obs.Account)
-	blocks := units.Blocks(decision, status.State, &obs)
+	p := &status.Boot.Params
+	decision := r.last.decision.WithLosses(p, status.State, &obs.Account)
+	decision = decision.WithRules(p, status.State, &obs, status.NowMS())
+	blocks := units.Blocks(decision, p, status.State, &obs)
 	// List a pending preflight last. It is not the root cause: it runs once the trade ends or the
 	// other blocks clear.
 	i := slices.IndexFunc(blocks, func(b explain.Block) bool { return b.Code == reason.PreflightNotPassed })
@@ -66,9 +68,10 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 			if status.State.ResetsAfterUnfilledBuy() { // Nothing was sold, and extra ticks end this within seconds.
 				continue
 			}
-			if units.SlowTicks() {
-				end := regularTick(status, status.State.CooldownLeft()).Add(time.Minute - time.Millisecond)
-				b.Message = "the cooldown after the last sale ends at " + wording.Clock(end, report.Time().UTC())
+			b.Message = cmp.Or(describeCooldown(status, units, report.Time().UTC()), b.Message)
+		case reason.AwaitingApproval:
+			if status.Request == nil { // It has expired, and the next tick may be a day away.
+				continue
 			}
 		case reason.PreflightNotPassed:
 			b.AddDetail(report.PreflightFindings)
@@ -86,6 +89,20 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 		})
 	}
 	return all
+}
+
+// describeCooldown says when the cooldown ends. It returns "" if ticks are so frequent that their count is
+// exact enough.
+func describeCooldown(status loop.Status, u explain.Units, now time.Time) string {
+	const ends = "the cooldown after the last sale ends at "
+	ticks := status.State.TicksUntilBuy(&status.Boot.Params)
+	switch end := regularTick(status, ticks); {
+	case u.SlowTicks():
+		return ends + wording.Clock(end.Add(time.Minute-time.Millisecond), now)
+	case u.TickMS >= 10_000:
+		return ends + end.Add(time.Second-time.Millisecond).UTC().Format("15:04:05 UTC") + ", in at most " + u.Span(ticks)
+	}
+	return ""
 }
 
 // regularTick returns when the nth regular tick from now is due.

@@ -15,7 +15,7 @@ func TestCooldownOfADailyAgentNamesItsEnd(t *testing.T) {
 	a.Start()
 	a.Until("a position", 10, a.Holding)
 	a.Until("the sale", 10, func() bool { return !a.Holding() })
-	const want = "the cooldown after the last sale ends at 22:14 UTC on 16 Nov"
+	const want = "the cooldown after the last sale ends at 22:14 UTC on 17 Nov"
 	blocks := a.Server.Status().Report.Blocks
 	if !slices.ContainsFunc(blocks, func(b v1alpha1.Block) bool { return b.Message == want }) {
 		t.Errorf("want %q after a sale at %v, got %v", want, time.UnixMilli(a.State().RegularMS).UTC(), blocks)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -18,16 +19,18 @@ type Limits struct {
 	Gas         string `json:"gas,omitempty" jsonschema:"the configured gas cost of an order"`
 	BuyQuantity string `json:"buyQuantity,omitempty" jsonschema:"about what a long of size 1 would buy; absent with a position"`
 
-	StopLossBps     int64   `json:"stopLossBps,omitempty" jsonschema:"a position is sold this far below its entry price"`
-	TrailingStopBps int64   `json:"trailingStopBps,omitempty" jsonschema:"a position is sold this far below its highest price at a tick"`
-	TakeProfitBps   int64   `json:"takeProfitBps,omitempty" jsonschema:"a position is sold this far above its entry price"`
-	EntryPrice      string  `json:"entryPrice,omitempty" jsonschema:"the position's average price, without fees"`
-	StopPrice       string  `json:"stopPrice,omitempty" jsonschema:"the position is sold at or below this price"`
-	FloorPrice      string  `json:"floorPrice,omitempty" jsonschema:"the worst sale price that the loss limits have planned for"`
-	TargetPrice     string  `json:"targetPrice,omitempty" jsonschema:"the position is sold at or above this price"`
-	HoldTicksLeft   uint64  `json:"holdTicksLeft" jsonschema:"a position is sold after at most this many more ticks"`
-	TradesLeftToday *uint64 `json:"tradesLeftToday,omitempty" jsonschema:"how many more positions may be opened in this UTC day"`
-	DrawdownLeft    string  `json:"drawdownLeft,omitempty" jsonschema:"a further loss of this much sells, and blocks buys until the user resumes"`
+	StopLossBps       int64   `json:"stopLossBps,omitempty" jsonschema:"a position is sold this far below its entry price"`
+	TrailingStopBps   int64   `json:"trailingStopBps,omitempty" jsonschema:"a position is sold this far below its highest price at a tick"`
+	TakeProfitBps     int64   `json:"takeProfitBps,omitempty" jsonschema:"a position is sold this far above its entry price"`
+	EntryPrice        string  `json:"entryPrice,omitempty" jsonschema:"the position's average price, without fees"`
+	StopPrice         string  `json:"stopPrice,omitempty" jsonschema:"the position is sold at or below this price"`
+	ProposedStopPrice string  `json:"proposedStopPrice,omitempty" jsonschema:"the highest stop that was proposed for the position; a lower one is ignored"`
+	BreakEvenPrice    string  `json:"breakEvenPrice,omitempty" jsonschema:"a sale of the position below this price loses money, after fees"`
+	FloorPrice        string  `json:"floorPrice,omitempty" jsonschema:"the worst sale price that the loss limits have planned for"`
+	TargetPrice       string  `json:"targetPrice,omitempty" jsonschema:"the position is sold at or above this price"`
+	HoldTicksLeft     uint64  `json:"holdTicksLeft" jsonschema:"a position is sold after at most this many more ticks"`
+	TradesLeftToday   *uint64 `json:"tradesLeftToday,omitempty" jsonschema:"how many more positions may be opened in this UTC day"`
+	DrawdownLeft      string  `json:"drawdownLeft,omitempty" jsonschema:"a further loss of this much sells, and blocks buys until the user resumes"`
 }
 
 // limitsOf returns the limits in the state s, which has that equity. It leaves out an amount that overflows.
@@ -52,6 +55,8 @@ func limitsOf(p *core.Params, s *core.State, equity fixed.Value) *Limits {
 		}
 		l.EntryPrice = ifSet(held.Entry)
 		l.StopPrice = stopPrice(p, s)
+		l.ProposedStopPrice = ifSet(s.Strategy.Stop)
+		l.BreakEvenPrice = ifSet(breakEven(p.Costs, held.Qty, held.Cost))
 		l.FloorPrice = ifSet(held.ReservedFloor())
 		l.TargetPrice = ifSet(target)
 		l.HoldTicksLeft -= min(age, l.HoldTicksLeft)
@@ -64,6 +69,29 @@ func limitsOf(p *core.Params, s *core.State, equity fixed.Value) *Limits {
 	}
 	l.DrawdownLeft = lossLeft(equity, s.Peak, risk.MaxDrawdownBps)
 	return l
+}
+
+// breakEven returns the price at which a sale of qty brings in cost after its fee and gas, rounded for
+// people. It returns 0 if there is no such price.
+func breakEven(c guard.Costs, qty, cost fixed.Value) fixed.Value {
+	c.SlippageBps = 0
+	price, _ := solver.BreakEven(c, qty, cost, 0)
+	return price.Rounded()
+}
+
+// BreakEvenAfterBuy returns the break-even price of a full buy at that price, or 0 if it is unknown.
+func (l *Limits) BreakEvenAfterBuy(price fixed.Value) fixed.Value {
+	if l == nil {
+		return 0
+	}
+	gas, _ := fixed.Parse(l.Gas)         // 0 if it is absent
+	qty, _ := fixed.Parse(l.BuyQuantity) // likewise
+	costs := guard.Costs{FeeBpsBuy: l.FeeBpsBuy, FeeBpsSell: l.FeeBpsSell, Gas: gas}
+	cost, err := guard.BuyCost(costs, qty, price)
+	if err != nil {
+		return 0
+	}
+	return breakEven(costs, qty, cost)
 }
 
 // HoldingTimeLeft returns Limits.HoldTicksLeft as a duration. With a position, it leaves out the

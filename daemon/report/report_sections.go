@@ -61,7 +61,8 @@ func BuyRequest(status loop.Status) *v1alpha1.BuyRequest {
 		return nil
 	}
 	p := &status.Boot.Params
-	stop, target := r.Levels(p)
+	long := status.State.Strategy.Long.Terms()
+	stop, target := r.Levels(p, &long)
 	return &v1alpha1.BuyRequest{
 		ID:          r.ID,
 		StopPrice:   ifSet(stop.Rounded()),
@@ -72,7 +73,7 @@ func BuyRequest(status loop.Status) *v1alpha1.BuyRequest {
 		WorstPrice:  r.WorstPrice(p).Rounded().String(),
 		Expires:     metav1.NewTime(time.UnixMilli(r.Expires)),
 		Approved:    r.Approved,
-		Reason:      explain.Excerpt(r.Why),
+		Reason:      explain.Excerpt(long.Why),
 	}
 }
 
@@ -92,7 +93,7 @@ func scaleOutReport(p *core.Params, s *core.State) *v1alpha1.ScaleOutReport {
 }
 
 // waitingLongReport returns the report of the long that waits at the Unix time ms, or nil.
-func waitingLongReport(w *core.WaitingLong, ms int64) *v1alpha1.WaitingLongReport {
+func waitingLongReport(w *core.PendingLong, ms int64) *v1alpha1.WaitingLongReport {
 	if !w.Waits(ms) {
 		return nil
 	}

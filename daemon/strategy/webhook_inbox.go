@@ -109,6 +109,8 @@ type Next struct {
 	// Held is set if a position is open, or a pending order may still open one. Selling is set instead
 	// once its exit has begun.
 	Held, Selling bool
+	// Buying is set with Held while the buy is open, and nothing of it has filled.
+	Buying bool
 	// NeedsApproval is set if the owner must approve each buy.
 	NeedsApproval bool
 	// Waiting is set if a long waits for its price or its try.

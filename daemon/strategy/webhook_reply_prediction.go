@@ -21,6 +21,9 @@ func (n *Next) predict(p *core.Proposal, all *core.Folded) string {
 	switch {
 	case all.Want == core.Flat:
 		does = n.predictFlat(p)
+	case n.Buying && p.Want == core.Long:
+		does = "or a later one buys only if the open order of the earlier long ends without a fill. " +
+			"The earlier long is not tried again"
 	case n.Held:
 		does = n.predictForPosition(p, all)
 	case all.Want == core.Long:
@@ -66,7 +69,7 @@ func (n *Next) predictForPosition(p *core.Proposal, all *core.Folded) string {
 	case all.KeepShare > 0:
 		return n.PartialExit(all.KeepShare, all.Stop) + levels
 	case all.Want == core.Long:
-		return "buys nothing while the position is held, and buys only if it has been sold by then" + levels
+		return "buys nothing, unless the position was sold before this signal arrived" + levels
 	case all.HasLevels():
 		return "updates the position's exit prices" + levels
 	}
@@ -82,7 +85,8 @@ func (n *Next) predictLong(all *core.Folded) string {
 	const life = ". If an outage delays the buy, the signal waits for up to 5 minutes"
 	switch {
 	case n.Requested && !n.Waiting && all.Below == 0:
-		return "ignores the new long if the earlier one still awaits approval" + n.levelsAfter(&all.Keeps)
+		return "lets this long take over the open request for approval, which can make that buy smaller but " +
+			"never larger" + n.levelsAfter(&all.Proposal)
 	case all.Below > 0:
 		text := fmt.Sprintf("or a later one %s once the ask is at or below %s. No order rests at the exchange",
 			buys, all.Below)

@@ -248,4 +248,5 @@ func (w *world) approve(id string, ask fixed.Value) {
 	w.p.Approval = approval
 	w.s.Request = &core.BuyRequest{ID: "asked", Qty: w.want.buyQty, Ask: ask, Expires: now + 1}
 	w.s = core.ApplyCommand(w.s, &core.Command{Approval: &core.Approval{ID: id}})
+	w.s.Strategy.Long = &core.PendingLong{Proposal: core.Proposal{Want: core.Long}, Phase: core.AwaitingApproval}
 }

@@ -34,7 +34,8 @@ func gaps() []gap {
 			"Observation.Account.Held", "Observation.Account.Assumed",
 		}},
 		{"not proven: a long's amount, its wait, and the denial of a partial exit", []string{
-			"LongExpired", "LongWithdrawn", "NewerLong", "FellThroughStop", "ApprovalDenied", "AgentStopped",
+			"LongExpired", "LongWithdrawn", "NewerLong", "FellThroughStop", "SoldSinceLong", "ApprovalLapsed",
+			"ApprovalDenied", "AgentStopped",
 			"LedgerRestored", "StrategyChanged", "NotFilled", "Observation.TransientFault", "Params.SingleTry",
 			"PartTooSmall", "RestTooSmall", "StopNotReplaceable", "PartNeedsGas", "TooManyParts",
 		}},

@@ -255,13 +255,10 @@ func (p *Page) take(r record) {
 		var o core.Outcome
 		if json.Unmarshal(r.body, &o) == nil {
 			p.outcome(&o)
-			p.History.Outcome(&o)
+			p.History.Outcome(r.seq, &o, history.BooksOf(r.body))
 		}
 	case ledger.KindCommand:
-		var c core.Command
-		if json.Unmarshal(r.body, &c) == nil {
-			p.History.Command(&c)
-		}
+		p.History.Command(history.BooksOf(r.body))
 	case ledger.KindBoot, ledger.KindSnapshot, ledger.KindShutdown:
 	}
 }

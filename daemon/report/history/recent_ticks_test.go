@@ -2,6 +2,7 @@ package history_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -15,6 +16,8 @@ import (
 func TestOutcomesFollowFoldedProposalsAndLaterTries(t *testing.T) {
 	buy := &core.Action{Side: core.Buy}
 	stop := func(id string) core.Proposal { return core.Proposal{ID: id, Want: core.Keep, Stop: 1} }
+	again := &core.PendingLong{Proposal: core.Proposal{ID: "long"}, Expires: 1}
+	ordered := &core.PendingLong{Proposal: again.Proposal, Phase: core.Ordered}
 	log := history.New(history.Agent{Market: "ETH/USD", Inbox: true})
 	log.Tick(1, &core.Tick{
 		Tick:  1,
@@ -24,13 +27,11 @@ func TestOutcomesFollowFoldedProposalsAndLaterTries(t *testing.T) {
 		Stop:  1,
 	})
 	log.Tick(3, &core.Tick{
-		Tick:    2,
-		Obs:     &core.Observation{Pushed: []core.Proposal{stop("meanwhile")}},
-		Facts:   &core.Facts{Counted: "meanwhile"},
-		Request: &core.BuyRequest{ID: "request"},
+		Tick:  2,
+		Obs:   &core.Observation{Pushed: []core.Proposal{stop("meanwhile")}},
+		Facts: &core.Facts{Counted: "meanwhile", Long: again},
 	})
-	again := &core.WaitingLong{Proposal: core.Proposal{ID: "long"}, Expires: 1}
-	log.Tick(4, &core.Tick{Tick: 3, Obs: &core.Observation{}, Facts: &core.Facts{Waiting: again}, Act: buy})
+	log.Tick(4, &core.Tick{Tick: 3, Obs: &core.Observation{}, Facts: &core.Facts{Long: ordered}, Act: buy})
 
 	served := httptest.NewRecorder()
 	log.ServeHTTP(served, httptest.NewRequest(http.MethodGet, "/ticks", nil))
@@ -38,13 +39,12 @@ func TestOutcomesFollowFoldedProposalsAndLaterTries(t *testing.T) {
 	if err := json.Unmarshal(served.Body.Bytes(), &response); err != nil {
 		t.Fatal(err)
 	}
-	want := []history.Proposal{
-		{ID: "early", Want: core.Keep, Outcome: history.Superseded},
-		{ID: "long", Want: core.Long, Outcome: history.Ordered, OrderTick: 3},
-		{ID: "late", Want: core.Keep, Outcome: history.LevelsSet},
-		{ID: "meanwhile", Want: core.Keep, Outcome: history.LevelsSet},
+	var got []string
+	for _, p := range append(response.Ticks[0].Proposals, response.Ticks[1].Proposals...) {
+		got = append(got, fmt.Sprint(p.ID, " ", p.Outcome, " ", p.Tick))
 	}
-	if diff := cmp.Diff(want, append(response.Ticks[0].Proposals, response.Ticks[1].Proposals...)); diff != "" {
+	want := []string{"early superseded 1", "long ordered 3", "late levels_set 1", "meanwhile levels_set 2"}
+	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }

@@ -59,9 +59,9 @@ func (q *Quotes) quoted(t *core.Tick, inbox bool) *core.Tick {
 	if i := slices.IndexFunc(o.Pushed, func(p core.Proposal) bool { return p.ID == t.Facts.Counted }); i >= 0 {
 		proposal(&o.Pushed[i])
 	}
-	if w := t.Facts.Waiting; w != nil {
-		c.Facts.Waiting = new(*w)
-		proposal(&c.Facts.Waiting.Proposal)
+	if w := t.Facts.Long; w != nil {
+		c.Facts.Long = new(*w)
+		proposal(&c.Facts.Long.Proposal)
 	}
 	o.Account.Err = q.Add(FromOutside, o.Account.Err)
 	if o.Unresolved != nil {

@@ -30,7 +30,7 @@ func (n *Notifier) noteLostRequest(e *loop.TickEvent) {
 // the owner did not approve r, and r has expired or was withdrawn.
 func (n *Notifier) announceLapse(r *core.BuyRequest, ms int64) {
 	lost := n.requestLost != "" && ms < r.Expires
-	awaited := r.ID == n.asked.ID || r.Long != ""
+	awaited := r.ID == n.asked.ID || n.requestPushed
 	var text string
 	switch {
 	case r.Approved:
@@ -46,7 +46,7 @@ func (n *Notifier) announceLapse(r *core.BuyRequest, ms int64) {
 	n.post(Notification{Event: Lapsed, Request: r.ID, Text: text})
 	// The owner must hear of the next request. But a lasting signal and a block that comes and goes
 	// must not send two messages for each tick.
-	if r.Long != "" || time.Since(n.askedAgain) >= quietTime {
+	if n.requestPushed || time.Since(n.askedAgain) >= quietTime {
 		n.asked = core.BuyRequest{}
 		n.askedAgain = time.Now()
 	}
@@ -64,6 +64,7 @@ func (n *Notifier) announceRequest(s loop.Status, ms int64) {
 		n.announceLapse(before, ms)
 	}
 	n.requestLost = ""
+	n.requestPushed = s.State.Strategy.Long.Terms().ID != ""
 	switch {
 	case ended && s.State.DeniedUntil > n.last.DeniedUntil:
 		n.narrator.say("The buy was denied.")
@@ -100,7 +101,7 @@ func (n *Notifier) describeRequest(s loop.Status, ms int64) Notification {
 		expires:  time.Now().Add(time.Duration(r.Expires-ms) * time.Millisecond),
 	}
 	m.question = n.units.Question(m.Quantity, m.Price)
-	m.Text = strings.TrimSpace(m.question + " " + explain.Quotation(explain.Excerpt(r.Why)))
+	m.Text = strings.TrimSpace(m.question + " " + explain.Quotation(explain.Excerpt(s.State.Strategy.Long.Terms().Why)))
 	m.Text += "\n" + status.Terms(n.units, report.BuyRequest(s))
 	command := "taud approve " + r.ID + n.commandFlags
 	if n.inCluster {

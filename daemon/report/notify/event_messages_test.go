@@ -452,14 +452,17 @@ func TestProblems(t *testing.T) {
 	}
 }
 
-func asking(r *core.BuyRequest) loop.Status {
-	return loop.Status{State: &core.State{}, Boot: &core.Boot{}, Request: r}
+// asking returns the status of an agent that requests approval for a long with that reason.
+func asking(r *core.BuyRequest, why string) loop.Status {
+	s := &core.State{}
+	s.Strategy.Long = &core.PendingLong{Proposal: core.Proposal{Why: why}, Phase: core.AwaitingApproval}
+	return loop.Status{State: s, Boot: &core.Boot{}, Request: r}
 }
 
 func TestStrategysReasonEndsTheFirstLine(t *testing.T) {
 	r := newRecorder(t)
-	request := &core.BuyRequest{ID: "a1", Qty: 112 * fixed.One, Ask: 2 * fixed.One, Why: "court ruling”\ntomorrow"}
-	r.post(r.describeRequest(asking(request), 0))
+	request := &core.BuyRequest{ID: "a1", Qty: 112 * fixed.One, Ask: 2 * fixed.One}
+	r.post(r.describeRequest(asking(request, "court ruling”\ntomorrow"), 0))
 	r.expect("Buy 224 USD of ETH? " + explain.Quotation("court ruling tomorrow") + "\n" +
 		"That is 112 ETH at about 2 USD (at most 2 USD). It has no stop. It can lose up to 224.02 USD.\n" +
 		"Approve before 1 Jan 00:00:00 UTC: taud approve a1")
@@ -550,8 +553,8 @@ func TestDeniedShareAndExpiredLongAreAnnouncedOnce(t *testing.T) {
 	r.expect(text+"Holding 1 ETH, bought at 2,000 USD.", text+"Holding 2 ETH, bought at 2,000 USD.")
 
 	for _, why := range []reason.Code{reason.LongWithdrawn, reason.LongExpired} {
-		ended := core.Facts{Waiting: &core.WaitingLong{Proposal: core.Proposal{Below: fixed.One}, Ended: why}}
-		tick(core.State{Strategy: core.StrategyState{Waiting: &core.WaitingLong{}}}, core.Facts{})
+		ended := core.Facts{Long: &core.PendingLong{Proposal: core.Proposal{Below: fixed.One}, Ended: why}}
+		tick(core.State{Strategy: core.StrategyState{Long: &core.PendingLong{}}}, core.Facts{})
 		tick(core.State{}, ended)
 		tick(core.State{}, ended)
 	}

@@ -34,9 +34,9 @@ func (d denials) repeats(why reason.Code, now time.Time) bool {
 // asked sees the position, and may repeat its long at every tick.
 func (n *Notifier) announceEndedWait(e *loop.TickEvent, now time.Time) {
 	f := &e.Decision.Facts
-	w := f.Waiting
+	w := f.Long.IfWaiting()
 	waited := n.waiting
-	n.waiting = e.State.Strategy.Waiting != nil
+	n.waiting = e.State.Strategy.Long.IfWaiting() != nil
 	if e.State.KeepsPosition() {
 		clear(n.denials)
 	}

@@ -17,7 +17,7 @@ func flatTick(d core.Decision, pushed ...core.Proposal) *loop.TickEvent {
 
 func TestDeniedLongIsAnnouncedUnlessItsSenderKeepsRepeatingIt(t *testing.T) {
 	const dropped = "Dropped the signal to buy, because the agent was told to stop buying."
-	w := &core.WaitingLong{Proposal: core.Proposal{ID: "a"}, Ended: reason.AgentStopped}
+	w := &core.PendingLong{Proposal: core.Proposal{ID: "a"}, Ended: reason.AgentStopped}
 	r := newRecorder(t)
 	now := time.Now()
 	for _, step := range []struct {
@@ -25,7 +25,7 @@ func TestDeniedLongIsAnnouncedUnlessItsSenderKeepsRepeatingIt(t *testing.T) {
 		want  []string
 	}{{0, []string{dropped}}, {5 * time.Minute, nil}, {5 * time.Minute, nil}, {6 * time.Minute, []string{dropped}}} {
 		now = now.Add(step.after)
-		r.announceEndedWait(flatTick(core.Decision{Facts: core.Facts{Counted: "a", Waiting: w}}), now)
+		r.announceEndedWait(flatTick(core.Decision{Facts: core.Facts{Counted: "a", Long: w}}), now)
 		r.expect(step.want...)
 	}
 }
@@ -43,7 +43,7 @@ func TestLongIsAnnouncedIfAnEarlierFlatOverridesIt(t *testing.T) {
 
 func TestLostRequestForApprovalIsAnnounced(t *testing.T) {
 	const lapsed = "The request to buy 1 ETH has lapsed, and nothing was bought. It ended because "
-	request := &core.BuyRequest{ID: "r", Long: "a", Qty: fixed.One, Expires: 1000}
+	request := &core.BuyRequest{ID: "r", Qty: fixed.One, Expires: 1000}
 	for name, c := range map[string]struct {
 		restart bool
 		tick    core.Decision
@@ -59,6 +59,7 @@ func TestLostRequestForApprovalIsAnnounced(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newRecorder(t)
 			r.request = request
+			r.requestPushed = true
 			if c.restart {
 				r.Resume(&core.State{Request: request}, false)
 			}

@@ -79,8 +79,8 @@ func TestOnlyTheFirstPressOfAButtonCounts(t *testing.T) {
 				server := &ntfy{}
 				n := New(t.Context(), conf, logr.Discard())
 				n.receivers[0].client.Transport = server
-				request := &core.BuyRequest{ID: "a1", Why: "court”\nruling", Expires: 600_000}
-				n.post(n.describeRequest(asking(request), 0))
+				request := &core.BuyRequest{ID: "a1", Expires: 600_000}
+				n.post(n.describeRequest(asking(request, "court”\nruling"), 0))
 				time.Sleep(c.after)
 				server.publish(c.lines)
 				var queued []string
@@ -105,7 +105,7 @@ func TestTopicThatAStrategyCanReadGetsNoButtons(t *testing.T) {
 	server := &ntfy{}
 	n, _ := connect(t, &service{})
 	n.receivers[0].client.Transport = server
-	n.post(n.describeRequest(asking(&core.BuyRequest{ID: "a1", Expires: 600_000}), 0))
+	n.post(n.describeRequest(asking(&core.BuyRequest{ID: "a1", Expires: 600_000}, ""), 0))
 	n.Close()
 	if len(server.actions) > 0 || !strings.Contains(server.last, "taud approve a1") {
 		t.Errorf("expected a request without buttons, found %q with %v", server.last, server.actions)

@@ -19,7 +19,7 @@ type whys struct{ entry, partialExit, exit string }
 // be left out.
 func (j *Journal) Decided(t *core.Tick) {
 	p := t.Signal()
-	if w := t.Facts.Waiting; w != nil && w.Ended == "" && t.Position == 0 {
+	if w := t.Facts.Long; w.Live() && t.Position == 0 {
 		p = &w.Proposal
 	}
 	if p == nil {

@@ -388,3 +388,16 @@ func TestSearchOnASharedKeyNeedsNoClosedOrdersForAStopThatRests(t *testing.T) {
 		t.Errorf("expected only the list of open orders, found %s", got)
 	}
 }
+
+func TestFilledStopHasTheExchangesTimeOfItsEnd(t *testing.T) {
+	m := newMarket(t, nil)
+	o := m.rest()
+	m.clock.Advance(time.Minute)
+	m.bid("1900", "10")
+	filled := m.clock.Now().UnixMilli()
+	m.clock.Advance(time.Minute)
+	got := m.venue.Query(m.ctx(), o)
+	if got.Result != core.Filled || got.External || got.MS != filled {
+		t.Errorf("expected a fill at %d, found %+v", filled, got)
+	}
+}

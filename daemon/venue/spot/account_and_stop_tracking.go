@@ -116,11 +116,16 @@ func (v *Venue) track(o venue.Order, status venue.OrderStatus) venue.OrderStatus
 
 // dateStop sets External and MS in the status of a stop.
 func (v *Venue) dateStop(o venue.Order, status *venue.OrderStatus) {
-	if v.live.id != o.ID || status.Result != core.Cancelled && status.Result != core.Partial {
+	if v.live.id != o.ID {
 		return
 	}
-	status.External = v.stop.id != o.ID || !v.stop.cancelSent
-	status.MS = v.live.endMS
+	switch status.Result {
+	case core.Cancelled, core.Partial:
+		status.External = v.stop.id != o.ID || !v.stop.cancelSent
+		status.MS = v.live.endMS
+	case core.Filled:
+		status.MS = v.live.endMS
+	}
 }
 
 func (v *Venue) trackStop(o venue.Order, status venue.OrderStatus) venue.OrderStatus {

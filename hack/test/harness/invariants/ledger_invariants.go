@@ -87,7 +87,7 @@ func Check(t testing.TB, dir string) (found Found) {
 // wanted reports whether the tick's record has a proposal for its buy, or whether the last long has
 // waited for this tick.
 func wanted(k *core.Tick, last *core.Proposal) bool {
-	if w := k.Facts.Waiting; w.Waits(k.Obs.MS) {
+	if w := k.Facts.Long; w.Waits(k.Obs.MS) {
 		return last.Want == core.Long && (w.ID == last.ID || w.Missed.Tries > 0)
 	}
 	if p := k.Obs.Proposal; p != nil {

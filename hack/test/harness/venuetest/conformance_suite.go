@@ -184,7 +184,7 @@ func (v *Venue) reject(side core.Side) {
 	for range 3 {
 		v.OnNextOrder(side, v.Inject[Rejection])
 		v.Until("an order", patience, func() bool { return v.BeforeOrder == nil })
-		if v.State().Strategy.Waiting == nil { // No other try follows.
+		if v.State().Strategy.Long == nil { // No other try follows.
 			break
 		}
 	}

@@ -50,6 +50,7 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 		all = append(all, first+"; if you did not intend that, change one of these limits")
 	}
 	all = append(all, burnWarnings(s)...)
+	all = append(all, stretchedSpans(c)...)
 	field := "tradeQuantity"
 	tiny := c.Params.TradeQty < leastQuantity
 	if c.Params.TradeShareBps > 0 {

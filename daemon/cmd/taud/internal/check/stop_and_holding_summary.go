@@ -60,7 +60,43 @@ func cooldown(c *config.Config) string {
 		return "none"
 	}
 	interval := c.Tick.Interval
-	return "buying resumes " + inWords(ticks, interval) + " after a sale" + rounding(c.Spans.Cooldown, interval)
+	shortest, longest := pauseAfterSale(c)
+	text := "buying resumes " + inWords(shortest, interval) + " after a sale"
+	if shortest == ticks {
+		text += rounding(c.Spans.Cooldown, interval)
+	} else {
+		text += ", at the first tick after a pause of " + inWords(ticks, interval) + rounding(c.Spans.Cooldown, interval)
+	}
+	if longest > shortest {
+		text += ", or up to " + inWords(longest, interval) + " after a sale between ticks, such as a stop-loss"
+	}
+	return text
+}
+
+// pauseAfterSale returns the fewest and the most intervals from a sale until the cooldown allows a buy. The
+// cooldown of a sale between ticks begins only at the next regular tick.
+func pauseAfterSale(c *config.Config) (shortest, longest uint64) {
+	shortest = c.Params.TicksFromSaleToBuy()
+	if c.Tick.StopCheck > 0 || c.Params.StopWaitMS > 0 {
+		return shortest, shortest + 1
+	}
+	return shortest, shortest
+}
+
+// stretchedSpans returns a warning for each duration in the manifest that the ticks make more than twice as long.
+func stretchedSpans(c *config.Config) (warnings []string) {
+	interval := c.Tick.Interval
+	check := func(field string, written v1alpha1.Span, ticks uint64) {
+		if ms, _ := span.Parse(string(written)); ms > 0 && int64(ticks)*interval.Milliseconds() > 2*ms {
+			warnings = append(warnings, fmt.Sprintf("spec.risk.%s: %s can last up to %s, because it is counted in "+
+				"ticks of %s; for a shorter time, lower tick.interval",
+				field, written, inWords(ticks, interval), inWords(1, interval)))
+		}
+	}
+	_, longest := pauseAfterSale(c)
+	check("cooldown", c.Spans.Cooldown, longest)
+	check("maxHoldingTime", c.Spans.MaxHoldingTime, c.Params.Risk.MaxPositionTicks)
+	return warnings
 }
 
 // rounding returns a remark if a duration in the manifest is not a whole number of ticks.
