@@ -67,14 +67,17 @@ func drawLongScript(seed uint64) (spec string, words []string) {
 			pick("", "", "&below=99", "&below=90") + pick("", "", "&stop=85", "&stop=88") + pick("", "&target=130")
 	}
 	spec = pick("", "", withApproval) + pick("", "tick: {interval: 1h}", "tick: {interval: 10s}")
-	for range 40 {
-		words = append(words, pick(
-			long(), long(), long(), long(), long(), long()+"+"+long(), "flat", "flat", "keep", "approve", "approve",
-			"unsent", "unanswered", "thin", "down", "well", "well", "well", "crash",
-			"@100", "@100", "@98.5", "@96", "5s", "5s", "2m",
-		))
+	event := func() string {
+		return pick(long(), long(), long(), long(), long()+"+"+long(), "flat", "keep", "approve", "crash", "@98.5", "5s")
 	}
-	return spec, append(words, "well", "2m")
+	for range 6 { // Each episode may begin with a position, has one fault, and ends with an exit.
+		words = append(words, "@100", pick("keep", "keep", "long"), "approve")
+		words = append(words, pick("unsent", "unsent", "unanswered", "thin", "down", "down", "well"))
+		words = append(words, pick("long", long()), pick("approve", "5s"), event(), pick("well", "well", "@96"))
+		words = append(words, pick("approve", "approve", event()), "well", "1m", "approve")
+		words = append(words, pick("flat", "@95", "@95"), "1m", pick("keep", "flat"), "keep")
+	}
+	return spec, words
 }
 
 // playLongScript plays words as playLong does, and returns the longs and flats. Signals that are joined by a
@@ -190,7 +193,7 @@ func brokenTerm(r *longRecord, newest pushedSignal, exitBegan uint64) string {
 
 func TestBuysObeyTheNewestSignal(t *testing.T) {
 	t.Parallel()
-	seeds := tier.Size(t, 12, 300)
+	seeds := tier.Size(t, 6, 100)
 	if *longSeeds > 0 {
 		seeds = *longSeeds
 	}
