@@ -49,7 +49,9 @@ func (a *Auditor) noteSignals(t *tickRecord, ms int64) {
 	s.approved = t.Facts.Approved != ""
 	for _, each := range append(t.Obs.Pushed, t.Obs.Proposal) {
 		s.lowerHold(each.Hold)
-		counts := each.ID == "" || each.ID == t.Facts.Counted || each.ID == t.Facts.Waiting.ID
+		// A long that waits for the result of an open buy need not be the one that counted for the position.
+		beginsWait := each.ID == t.Facts.Waiting.ID && each.ID != s.entry.ID
+		counts := each.ID == "" || each.ID == t.Facts.Counted || beginsWait
 		if counts && (each.Want == "long" || each.Want == "flat") {
 			s.entry = each
 			s.entryMS = ms - each.AgeMS
