@@ -104,7 +104,8 @@ func TestLongInTheInboxEndsIfItArrivedBeforeTheStopFilled(t *testing.T) {
 		}
 		p := &core.Params{Strategy: core.StrategyParams{Kind: core.Inbox}}
 		long := core.Proposal{Want: core.Long, ID: "a", AgeMS: tickMS - c.arrivedMS}
-		if got := core.Assess(p, &s, &core.Observation{MS: tickMS, Pushed: []core.Proposal{long}}).Long; got.Ended != c.want {
+		got := core.Assess(p, &s, &core.Observation{MS: tickMS, Pushed: []core.Proposal{long}}).Long
+		if got.Ended != c.want {
 			t.Errorf("%s: want the end %q, got %+v", name, c.want, got)
 		}
 	}

@@ -68,7 +68,8 @@ func drawLongScript(seed uint64) (spec string, words []string) {
 	}
 	spec = pick("", "", withApproval) + pick("", "tick: {interval: 1h}", "tick: {interval: 10s}")
 	event := func() string {
-		return pick(long(), long(), long(), long(), long()+"+"+long(), "flat", "keep", "approve", "crash", "@98.5", "5s")
+		return pick(long(), long(), long(), long(), long()+"+"+long(),
+			"flat", "keep", "approve", "crash", "@98.5", "5s")
 	}
 	for range 6 { // Each episode may begin with a position, has one fault, and ends with an exit.
 		words = append(words, "@100", pick("keep", "keep", "long"), "approve")

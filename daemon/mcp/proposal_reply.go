@@ -234,7 +234,8 @@ func (r *reply) describeTerms(u explain.Units, s *report.Status) (notes []string
 		notes = append(notes, fmt.Sprintf("the stop that sells first is now %s, not %s", price(stop), price(p.Stop)))
 	}
 	if target := amountOf(r.Target); p.Target > 0 && target > 0 && p.Target != target {
-		notes = append(notes, fmt.Sprintf("the target that sells first is now %s, not %s", price(target), price(p.Target)))
+		notes = append(notes,
+			fmt.Sprintf("the target that sells first is now %s, not %s", price(target), price(p.Target)))
 	}
 	return notes
 }
@@ -296,8 +297,8 @@ func (a *agent) describeLaterSale(ctx context.Context, u explain.Units, r *reply
 	if t.Status != trades.Closed || t.ExitMS < r.Time.UnixMilli() {
 		return ""
 	}
-	return fmt.Sprintf("the last position was closed (%s), at an average sale price of %s and a result of %s after all costs",
-		t.Reason, u.Price(t.Exit.String()), u.PnL(t.Net.String()))
+	return fmt.Sprintf("the last position was closed (%s), at an average sale price of %s "+
+		"and a result of %s after all costs", t.Reason, u.Price(t.Exit.String()), u.PnL(t.Net.String()))
 }
 
 // statusAfter waits for a status that covers that many records of the ledger, and returns nil on failure.

@@ -25,7 +25,8 @@ func TestReplyNamesATargetThatLosesMoney(t *testing.T) {
 	r := newRig(t)
 	r.history.Now = r.Clock.Now
 	const loses = "That target loses money, because the break-even price after fees is 100.20 USD."
-	r.signal("waits", `"want": "long", "below": 99.99, "target": 100.1`, "loses money", "pending has the target 100.10 USD")
+	r.signal("waits", `"want": "long", "below": 99.99, "target": 100.1`,
+		"loses money", "pending has the target 100.10 USD")
 	r.signal("buy", `"want": "long", "target": 100.1`,
 		"This proposal bought 1 ETH at 100 USD, for a fee of 0.10 USD. ", loses, `"breakEven":"100.2"`)
 	r.signal("higher", `"want": "keep", "target": 101`,
@@ -38,9 +39,10 @@ func TestReplySaysThatTheStopHasSoldSince(t *testing.T) {
 	r.signal("stop", `"want": "keep", "stop": 99`, `"outcome":"levels_set"`)
 	r.Price = agenttest.At("98")
 	r.tick(1)
-	r.expect("get_proposal", `{"id": "stop"}`, `"position":"0"`, "This proposal made no order, and set the stop 99 USD. "+
-		"No position is held now. The last position was closed (stop-loss), at an average sale price of 98 USD "+
-		"and a result of -2.20 USD")
+	r.expect("get_proposal", `{"id": "stop"}`, `"position":"0"`,
+		"This proposal made no order, and set the stop 99 USD. "+
+			"No position is held now. The last position was closed (stop-loss), at an average sale price of 98 USD "+
+			"and a result of -2.20 USD")
 }
 
 func TestLowerStopIsAnsweredAtOnce(t *testing.T) {
@@ -148,7 +150,8 @@ func TestRepliesMatchTheVenuesBooksLong(t *testing.T) {
 
 func drawCalls(t *testing.T, random *rand.Rand) {
 	pick := func(all ...string) string { return all[random.IntN(len(all))] }
-	r := newRig(t, "risk: {stopLossBps: 300, maxDrawdownBps: 9000, cooldownTicks: 0, exchangeStop: "+pick("true", "false")+"}")
+	r := newRig(t, "risk: {stopLossBps: 300, maxDrawdownBps: 9000, cooldownTicks: 0, "+
+		"exchangeStop: "+pick("true", "false")+"}")
 	r.Stop()
 	market := r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 	r.Start()

@@ -98,7 +98,8 @@ func TestDoubtfulProposalIsRefused(t *testing.T) {
 
 func TestKeepMovesTheStopAndTheTarget(t *testing.T) {
 	r := newRig(t)
-	r.signal("early", `"want": "keep", "stop": 90`, `"outcome":"no_change"`, "changed nothing, because no position was held")
+	r.signal("early", `"want": "keep", "stop": 90`, `"outcome":"no_change"`,
+		"changed nothing, because no position was held")
 	r.decide("long", "buy")
 	r.expect("propose", `{"want": "keep", "stop": "100"}`, "error: ", "would sell the position at once")
 	r.signal("target", `"want": "keep", "target": 120`, `"outcome":"levels_set"`, `"target":"120"`)

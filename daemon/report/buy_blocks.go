@@ -100,7 +100,8 @@ func describeCooldown(status loop.Status, u explain.Units, now time.Time) string
 	case u.SlowTicks():
 		return ends + wording.Clock(end.Add(time.Minute-time.Millisecond), now)
 	case u.TickMS >= 10_000:
-		return ends + end.Add(time.Second-time.Millisecond).UTC().Format("15:04:05 UTC") + ", in at most " + u.Span(ticks)
+		second := end.Add(time.Second - time.Millisecond).UTC()
+		return ends + second.Format("15:04:05 UTC") + ", in at most " + u.Span(ticks)
 	}
 	return ""
 }

@@ -62,11 +62,10 @@ func cooldown(c *config.Config) string {
 	interval := c.Tick.Interval
 	shortest, longest := pauseAfterSale(c)
 	text := "buying resumes " + inWords(shortest, interval) + " after a sale"
-	if shortest == ticks {
-		text += rounding(c.Spans.Cooldown, interval)
-	} else {
-		text += ", at the first tick after a pause of " + inWords(ticks, interval) + rounding(c.Spans.Cooldown, interval)
+	if shortest > ticks {
+		text += ", at the first tick after a pause of " + inWords(ticks, interval)
 	}
+	text += rounding(c.Spans.Cooldown, interval)
 	if longest > shortest {
 		text += ", or up to " + inWords(longest, interval) + " after a sale between ticks, such as a stop-loss"
 	}
