@@ -62,6 +62,17 @@ func TestResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 	}
 }
 
+// Without a baseline, the owner's coins can't be told from the agent's. A burn moves no coins of the position.
+func TestResolutionIgnoresABalanceThatShowsNothing(t *testing.T) {
+	for side, foreign := range map[core.Side]core.Foreign{core.Buy: {}, core.Burn: {Known: true}} {
+		s := core.State{Foreign: foreign}
+		order := &core.Intent{Action: core.Action{Side: side, Qty: 2 * fixed.One}}
+		if err := s.CheckBalance(order, nil, &core.Account{Base: 50 * fixed.One}); err != nil {
+			t.Errorf("a %s that was not executed: want no error, got %v", side, err)
+		}
+	}
+}
+
 // The account held 50 foreign coins before an order for 2. Before the sell, the position was 2.
 func TestResolutionMustFitTheBalance(t *testing.T) {
 	n := fixed.MustParse
