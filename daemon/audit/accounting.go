@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
@@ -11,6 +12,8 @@ import (
 
 func (a *Auditor) tick(rec *ledger.Record, t *tickRecord) (*books, error) {
 	account := &t.Obs.Account
+	prices := reading{MS: rec.UnixMilli, Quotes: t.Obs.Quotes, Bid: account.Bid, TieMS: t.Obs.TieMS}
+	a.notePrice(rec, t.Facts.Price, prices)
 	if t.isConfirmed() {
 		a.day.advance(rec.UnixMilli)
 	}
@@ -33,7 +36,10 @@ func (a *Auditor) tick(rec *ledger.Record, t *tickRecord) (*books, error) {
 	if err := a.bookShortfall(t.Facts.Rounding); err != nil {
 		return nil, err
 	}
-	if err := a.checkStop(t); err != nil {
+	if held := a.own.Position.Qty; t.Position.compare(held) != 0 {
+		return nil, fmt.Errorf("position: expected %s, found %s", held, t.Position)
+	}
+	if err := cmp.Or(t.checkPrice(), a.checkStop(t)); err != nil {
 		return nil, err
 	}
 	// The daemon sizes a buy before it books the tick's correction of a manually resolved order, so
@@ -48,7 +54,6 @@ func (a *Auditor) tick(rec *ledger.Record, t *tickRecord) (*books, error) {
 			return nil, err
 		}
 	}
-	prices := reading{MS: rec.UnixMilli, Quotes: t.Obs.Quotes, Bid: account.Bid, TieMS: t.Obs.TieMS}
 	if err := a.submit(rec, t.Act, prices); err != nil {
 		return nil, err
 	}
@@ -86,6 +91,7 @@ func (a *Auditor) step(rec *ledger.Record, s *stepRecord) (*books, error) {
 	}
 	a.noteCancel(s.Cancel)
 	a.repriceFallback(s.Price)
+	a.notePrice(rec, s.Price, s.Obs.Reading)
 	return s.Books, a.submit(rec, s.Act, s.Obs.Reading)
 }
 
@@ -103,8 +109,13 @@ func (a *Auditor) command(rec *ledger.Record, c *commandRecord) (*books, error) 
 	missing := c.WriteOff
 	switch {
 	case c.Opening != nil:
+		a.noteStatement(rec, OpeningBalances, "")
+		a.report.Trusted = append(a.report.Trusted, rec.Seq)
 		a.adopt(rec, c.Opening)
 	case c.Adopt != nil:
+		if sale := c.Adopt.ManualSale; sale.Qty.positive() {
+			a.noteStatement(rec, ManualSale, "", sale)
+		}
 		return c.Books, a.adoptSell(c.Adopt)
 	case c.Cancel != "":
 		a.noteCancel(c.Cancel)
@@ -115,7 +126,10 @@ func (a *Auditor) command(rec *ledger.Record, c *commandRecord) (*books, error) 
 		return nil, fmt.Errorf("write_off.px: expected at most the entry price of %s, found %s", held.Entry, missing.Px)
 	case missing.Px.mul(held.Qty).above(held.Cost):
 		return nil, fmt.Errorf("write_off.px: expected no gain on a cost of %s, found %s", held.Cost, missing.Px)
+	case !missing.fees().isZero() || missing.hasNegativeAmount():
+		return nil, fmt.Errorf("write_off: expected no fee and no negative amount, found %+v", missing)
 	default:
+		a.noteStatement(rec, WriteOff, "", missing)
 		if missing.Px.below(held.floor()) {
 			a.trade.fail(writtenOff, "%s coins were written off at %s, below the floor of %s",
 				missing.Qty, missing.Px, held.floor())
@@ -125,7 +139,7 @@ func (a *Auditor) command(rec *ledger.Record, c *commandRecord) (*books, error) 
 	return c.Books, nil
 }
 
-func (a *Auditor) outcome(_ *ledger.Record, out *outcomeRecord) (*books, error) {
+func (a *Auditor) outcome(rec *ledger.Record, out *outcomeRecord) (*books, error) {
 	o := a.own.Open
 	switch exit := a.own.Fallback; {
 	case o != nil && o.ID == out.ID:
@@ -133,6 +147,9 @@ func (a *Auditor) outcome(_ *ledger.Record, out *outcomeRecord) (*books, error) 
 		o = &order{ID: exit.ID, Side: sell, Qty: exit.Qty, Best: exit.Best}
 	default:
 		return nil, fmt.Errorf("id: expected the open order or the fallback exit, found %q", out.ID)
+	}
+	if err := out.checkFits(o); err != nil {
+		return nil, err
 	}
 	if o.Trigger.positive() {
 		a.noteStopOutcome(o, out)
@@ -142,6 +159,7 @@ func (a *Auditor) outcome(_ *ledger.Record, out *outcomeRecord) (*books, error) 
 		return nil, err
 	}
 	if out.Resolution != nil {
+		a.noteStatement(rec, ManualResolution, o.Side, out.Fills...)
 		if a.resolved == nil {
 			a.resolved = map[string]*order{}
 		}
@@ -162,6 +180,19 @@ func (a *Auditor) outcome(_ *ledger.Record, out *outcomeRecord) (*books, error) 
 	return out.Books, a.bookPrecision(o.Side)
 }
 
+// checkFits returns an error if an outcome shows a reader something else than the audit books for the order o.
+func (out *outcomeRecord) checkFits(o *order) error {
+	switch booksNoFill := o.Side == burn || out.Result == "dust" && o.Trigger.isZero(); {
+	case out.Side != o.Side:
+		return fmt.Errorf("side: expected the order's, which is %q, found %.20q", o.Side, out.Side)
+	case booksNoFill && len(out.Fills) > 0:
+		return fmt.Errorf("fills: expected none for a burn or for dust, found %d", len(out.Fills))
+	case slices.ContainsFunc(out.Fills, fill.hasNegativeAmount):
+		return fmt.Errorf("fills: expected no negative amount, found %+v", out.Fills)
+	}
+	return atLeast("gas", out.Gas, "none", zero)
+}
+
 func (a *Auditor) bookOutcome(o *order, out *outcomeRecord) error {
 	switch {
 	case o.Side == burn && out.Result == "filled":
@@ -178,6 +209,7 @@ func (a *Auditor) bookOutcome(o *order, out *outcomeRecord) error {
 			}
 		}
 	}
+	a.fees = a.fees.add(out.Gas)
 	a.trade.gas = a.trade.gas.add(out.Gas)
 	a.own.Cash = a.own.Cash.sub(out.Gas)
 	if held := &a.own.Position; o.Side == buy && held.Qty.positive() {
@@ -189,13 +221,14 @@ func (a *Auditor) bookOutcome(o *order, out *outcomeRecord) error {
 }
 
 func (a *Auditor) bookFill(o *order, f fill) error {
-	if !f.Qty.above(f.BaseFee) || f.BaseFee.below(zero) {
+	if !f.Qty.above(f.BaseFee) {
 		return fmt.Errorf("fills: expected a quantity above its fee in coins, found %s and %s", f.Qty, f.BaseFee)
 	}
 	if sale := o.ManualSale; sale.Qty.positive() && !f.equals(sale) {
 		return fmt.Errorf("fills: expected the adopted sale %+v, found %+v", sale, f)
 	}
 	a.trade.noteFill(o, f, a.own.Position)
+	a.fees = a.fees.add(f.fees())
 	o.Qty = o.Qty.sub(f.Qty)
 	o.Booked = o.Booked.with(o.Side, f)
 	// A price that is better than the order's price band is booked at the edge of the band.
@@ -208,6 +241,13 @@ func (a *Auditor) bookFill(o *order, f fill) error {
 		f.Px = lower(f.Px, o.Best)
 	}
 	return a.bookSale(f)
+}
+
+// fees returns all fees of a fill, in quote units.
+func (f fill) fees() number { return f.Fee.add(f.OtherFee).add(f.BaseFee.mul(f.Px)) }
+
+func (f fill) hasNegativeAmount() bool {
+	return lower(lower(f.Px, f.Fee), lower(f.BaseFee, f.OtherFee)).below(zero)
 }
 
 func (f fill) equals(g fill) bool {
@@ -225,12 +265,13 @@ func (t totals) with(side string, f fill) totals {
 
 // cashFlow returns what an order with these totals adds to cash.
 func (t totals) cashFlow(side string) number {
-	fees := t.Fee.add(t.OtherFee)
 	if side == buy {
-		return t.Notional.neg().sub(fees)
+		return t.Notional.neg().sub(t.fees())
 	}
-	return t.Notional.sub(fees)
+	return t.Notional.sub(t.fees())
 }
+
+func (t totals) fees() number { return t.Fee.add(t.OtherFee) }
 
 func (a *Auditor) bookPurchase(f fill, r reserve) {
 	held := a.own.Position
@@ -327,6 +368,8 @@ func (a *Auditor) bookCorrection(id string, reported *totals) {
 	gain := reported.cashFlow(o.Side).sub(o.Booked.cashFlow(o.Side))
 	if reported.Qty.compare(o.Booked.Qty) != 0 {
 		gain = lower(gain, zero)
+	} else {
+		a.fees = a.fees.add(reported.fees()).sub(o.Booked.fees())
 	}
 	if gain.below(zero) {
 		a.trade.fail(corrected, "the venue's report of order %s is %s worse than its manual resolution", id, gain.neg())
@@ -345,6 +388,5 @@ func (a *Auditor) realize(result number) {
 	a.day.book(result)
 	if result.below(zero) {
 		a.lost = true
-		a.worstDay = higher(a.worstDay, a.day.lost())
 	}
 }

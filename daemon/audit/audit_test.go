@@ -59,7 +59,7 @@ func TestExcessNamesTheConditionThatFailed(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := run(trade(t, c.feeBps, c.price).Records())
-			if err != nil || got.WorstDay != c.lost || got.LostInAll != c.lost || got.Orders != 2 {
+			if err != nil || got.WorstDay.Lost != c.lost || got.Realized != "-"+c.lost || got.Orders != 2 {
 				t.Fatalf("expected 2 orders and a loss of %s, found %+v, %v", c.lost, got, err)
 			}
 			var conditions []string
@@ -165,7 +165,8 @@ func TestOnlyAConfirmedTickMayForgetALoss(t *testing.T) {
 func TestBurnIsAtMostItsShare(t *testing.T) {
 	a := trade(t, 10, "110")
 	a.Until("a burn", 5, func() bool { return a.State().Burned > 0 })
-	if got, err := run(a.Records()); err != nil || got.LostInAll != "-35.244" || got.WorstDay != "0" {
+	if got, err := run(a.Records()); err != nil || got.Realized != "39.16" || got.Burned != "3.916" ||
+		got.Fees != "0.84" || got.WorstDay != nil {
 		t.Fatalf("expected a gain of 39.16 less a tenth, found %+v, %v", got, err)
 	}
 	records := edited(t, a.Records(), `"burn_share_bps":1000`, `"burn_share_bps":999`)
@@ -174,13 +175,13 @@ func TestBurnIsAtMostItsShare(t *testing.T) {
 	}
 }
 
-func TestBooksOfAnotherRulesVersionAreTrusted(t *testing.T) {
+func TestBooksOfAnUnknownVersionAreTrusted(t *testing.T) {
 	a := trade(t, 10, "96")
 	a.Restart()
 	a.Tick(1)
 	records := edited(t, a.Records(), `"rules":\d+`, `"rules":1`)
 	records = edited(t, records, `"cash":"599.6"`, `"cash":"600"`)
-	if got, err := run(records); err != nil || got.Orders != 0 || got.LostInAll != "16.784" {
+	if got, err := run(records); err != nil || got.Orders != 0 || got.Realized != "-16.784" {
 		t.Errorf("expected no audited order and the stated loss, found %+v, %v", got, err)
 	}
 }

@@ -14,14 +14,20 @@
 //   - an exchange stop is not for the whole position, or its trigger is not the stop price;
 //   - an exchange stop is not placed or moved, although the ticks show nothing that prevents it;
 //   - a manual sale exceeds the position, or is booked twice or at other fills than were adopted;
+//   - a tick with fresh prices uses a price above all its quotes;
+//   - a record can be read in two ways, or an outcome contradicts its order;
 //   - a burn is more than its share of the trade's profit;
 //   - a loss exceeds risk.maxLossPerDay or risk.maxTotalLoss although every condition held.
 //
 // If a condition of the two loss limits failed, such as a sale below the floor after a gap, the
 // loss is reported as an [Excess] with that condition.
 //
+// The audit covers every logic version from [OldestVersion] on. Only the limit of a sell and the terms of
+// a long are not checked in versions that had other rules for them: see logic_versions.go. Its [Report]
+// lists the terms of each period, the result, and what the owner has stated.
+//
 // The audit trusts what the venue and the sources reported, and each tick's price and its verdict
 // on freshness. It also trusts the stated peak equity, RiskPolicy and strategy's stop, which can
 // only raise a trigger. It takes the books as they are stated in opening balances, after pruned records,
-// and in the records of another logic version.
+// and in the records of an unknown logic version.
 package audit

@@ -133,13 +133,13 @@ func TestManualSaleThatIsBookedTwiceFailsTheAudit(t *testing.T) {
 		open := `{"id":"A","side":"sell","qty":"` + qty + `","by_hand":` + fill + `}`
 		return []*ledger.Record{
 			{Kind: ledger.KindCommand, Line: []byte(`{"adopt":` + open + `}`)},
-			{Kind: ledger.KindOutcome, Line: []byte(`{"id":"A","result":"filled","fills":[` + fill +
+			{Kind: ledger.KindOutcome, Line: []byte(`{"id":"A","side":"sell","result":"filled","fills":[` + fill +
 				`],"books":{"cash":"` + cash + `","position":{"qty":"` + held + `","cost":"` + cost + `"}}}`)},
 		}
 	}
 	once := append([]*ledger.Record{
 		{Kind: ledger.KindCommand, Line: []byte(`{"opening":{"position":{"qty":"4","cost":"400"}}}`)},
-		{Kind: ledger.KindTick, Line: []byte(`{"obs":{"account":{"lot":{"min_notional":"10"}}}}`)},
+		{Kind: ledger.KindTick, Line: []byte(`{"obs":{"account":{"lot":{"min_notional":"10"}}},"position":"4"}`)},
 	}, sale("1", "3", "300", "100")...)
 	sliver := slices.Concat(once, sale("0.09", "2.91", "291", "109"))
 	if _, err := run(sliver); err != nil {

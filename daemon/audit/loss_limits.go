@@ -56,8 +56,7 @@ func (t *trade) noteFill(o *order, f fill, held position) {
 	if o.Side == buy {
 		feeBps = t.settings.Costs.FeeBuyBps
 	}
-	fees := f.Fee.add(f.OtherFee).add(f.BaseFee.mul(f.Px))
-	t.extraFees = t.extraFees.add(higher(fees.sub(f.Qty.mul(f.Px).mul(bps(feeBps))), zero))
+	t.extraFees = t.extraFees.add(higher(f.fees().sub(f.Qty.mul(f.Px).mul(bps(feeBps))), zero))
 	switch {
 	case o.Side == sell && f.Px.below(held.floor()):
 		t.fail(soldBelowFloor, "a sale at %s is below the lowest planned price of %s", f.Px, held.floor())

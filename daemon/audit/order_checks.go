@@ -70,6 +70,19 @@ func (a *Auditor) stopPrice() number {
 	return held.Entry.lessBps(stop)
 }
 
+// checkPrice returns an error if a tick with fresh prices uses one above all its quotes. A record that is
+// not replayed could otherwise hide that the stop was reached.
+func (t *tickRecord) checkPrice() error {
+	if !t.Facts.Fresh.OK {
+		return nil
+	}
+	var highest number
+	for _, q := range t.Obs.Quotes {
+		highest = higher(highest, q.Px)
+	}
+	return atMost("facts.price", t.Facts.Price, "the highest quote", highest)
+}
+
 // checkStop returns an error if a tick sees the stop price and begins no exit. Otherwise a later
 // sale below the floor would be excused as a gap.
 func (a *Auditor) checkStop(t *tickRecord) error {
@@ -95,6 +108,8 @@ func (a *Auditor) submit(rec *ledger.Record, o *order, prices reading) (err erro
 		err = atMost("act.qty", o.Qty, "the burn's share of the trade's profit", share)
 	case o.Side == sell:
 		err = a.checkSell(o, prices)
+	case o.Side != buy:
+		return fmt.Errorf("act.side: expected buy, sell or burn, found %.20q", o.Side)
 	}
 	o.ID = o.idIn(rec, a.version)
 	a.own.Open = o
@@ -201,6 +216,9 @@ func (a *Auditor) checkSell(o *order, prices reading) error {
 	}
 	firstTry := !a.trade.sellTried
 	a.trade.sellTried = a.trade.sellTried || !o.isPartialExit()
+	if a.version < sellLimitsSince {
+		return nil
+	}
 	market := a.settings.market(prices)
 	bid := prices.Bid
 	switch {

@@ -73,6 +73,8 @@ func (a *Auditor) checkEntry(o *order, cost number, ms int64) error {
 	pushed := long.ID != "" && !a.signals.approved
 	a.signals = signals{entry: long, entryMS: arrived}
 	switch {
+	case a.version < newestLongSince:
+		return nil
 	case long.Want == "flat":
 		return errors.New("act: expected no buy after a flat, found one")
 	case long.Amount.positive() && cost.above(long.Amount):

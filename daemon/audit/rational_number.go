@@ -19,6 +19,12 @@ var (
 
 func fraction(a, b int64) number { return number{big.NewRat(a, b)} }
 
+// decimal is the inverse of String.
+func decimal(text string) number {
+	r, _ := new(big.Rat).SetString(text) // nil, which is 0, for any other text
+	return number{r}
+}
+
 func bps(n int64) number { return fraction(n, 10_000) }
 
 func (a number) rat() *big.Rat {

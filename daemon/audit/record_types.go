@@ -10,6 +10,13 @@ const (
 	burn = "burn"
 )
 
+type bootRecord struct {
+	Name, Mode, Market, Symbol string
+	BootID                     string `json:"boot_id"`
+	Params                     settings
+	Specs                      []struct{ Name, Digest, Text string }
+}
+
 // settings are the params of a boot record.
 type settings struct {
 	Capital       number
@@ -39,6 +46,10 @@ type settings struct {
 			TrailingBps int64 `json:"trailing_bps"`
 		}
 	}
+	OwnerRules []struct {
+		Name, Spec string
+		Exit       bool
+	} `json:"owner_rules"`
 	VenueIsSource bool `json:"venue_is_source"`
 	Freshness     struct {
 		MinQuorum    int     `json:"min_quorum"`
@@ -175,6 +186,7 @@ type tickRecord struct {
 		Waiting                 struct{ ID string }
 	}
 	Healthy      bool
+	Position     number
 	Exit, Cancel string
 	Act          *order
 	Books        *books
@@ -189,14 +201,14 @@ type stepRecord struct {
 }
 
 type outcomeRecord struct {
-	ID, Result string
-	Fills      []fill
-	Gas        number
-	External   bool
-	Transient  bool
-	VenueMS    int64 `json:"venue_ms"`
-	Resolution *struct{}
-	Books      *books
+	ID, Side, Result string
+	Fills            []fill
+	Gas              number
+	External         bool
+	Transient        bool
+	VenueMS          int64 `json:"venue_ms"`
+	Resolution       *struct{}
+	Books            *books
 }
 
 type commandRecord struct {

@@ -23,6 +23,8 @@ const (
 	recordsPerObject = 4
 )
 
+const monthPath = "month/test/paper"
+
 // BenchmarkAuditOfAMonth measures the whole command against SeaweedFS. Filling the bucket takes
 // minutes.
 func BenchmarkAuditOfAMonth(b *testing.B) {
@@ -30,7 +32,7 @@ func BenchmarkAuditOfAMonth(b *testing.B) {
 	bucket.uploadMonth(bucket.backtestMonth())
 	for b.Loop() {
 		var out strings.Builder
-		c, _ := bucket.command("month")
+		c, _ := bucket.command(monthPath)
 		c.Stdout = &out
 		c.Stderr = &out
 		bucket.must(c.Start())
@@ -86,7 +88,7 @@ func (b *auditedBucket) uploadMonth(dir string) {
 		lines = append(append(lines, r.Line...), '\n')
 		size := r.Seq + 1
 		if size%recordsPerObject == 0 {
-			b.upload("month", archivetest.NewObject(l, archivetest.LogName(size-recordsPerObject), size, lines))
+			b.upload(monthPath, archivetest.NewObject(l, archivetest.LogName(size-recordsPerObject), size, lines))
 			lines = nil
 		}
 		if size == objectsOfAMonth*recordsPerObject {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -18,26 +19,12 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/seaweed"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
-
-func TestAuditWarnsOfLateRecords(t *testing.T) {
-	for want, delay := range map[string]archive.Arrivals{
-		"The audit passed: ":        {Order: 10 * time.Second, Record: 2 * time.Minute},
-		"but an order arrived 13s":  {Order: 13 * time.Second, Record: time.Hour},
-		"but a record arrived 3m0s": {Record: 3 * time.Minute},
-	} {
-		got := auditPassed(&archive.Audited{Arrivals: delay})
-		if !strings.Contains(got, want) {
-			t.Errorf("%v: expected %q, found %q", delay, want, got)
-		}
-	}
-}
 
 // auditedBucket is the bucket of the audit guide, on SeaweedFS.
 type auditedBucket struct {
@@ -198,6 +185,12 @@ func honestAgentPassesTheAudit(t *testing.T, b *auditedBucket) {
 		}
 	}
 
+	c, _ = b.command("honest" + path)
+	c.Env[len(c.Env)-1] += "\n--json"
+	if out, err = c.Output(); err != nil || !json.Valid(out) || !bytes.Contains(out, []byte(`"archive":{"key":`)) {
+		t.Errorf("expected the audit as JSON, found %v: %s", err, out)
+	}
+
 	_, _, _, err = ledger.Replace(backup, ledgerOf(t, dir), time.Now().UnixMilli(), nil)
 	b.must(err)
 	put(t, secret, credential.ArchiveURL, b.url("from-backup"))
@@ -244,6 +237,7 @@ func forgeriesFailTheAudit(t *testing.T, b *auditedBucket) {
 		trade(t, dir, 30, syscall.SIGTERM)
 		return ledgerOf(t, dir)
 	}
+	agent := "/" + agentIn(t, auditedAgent(t)).Path()
 	honest := b.ownersLedger(run())
 	better := b.ownersLedger(run())
 	first := archivetest.Log(honest, 0, 10)
@@ -264,26 +258,29 @@ func forgeriesFailTheAudit(t *testing.T, b *auditedBucket) {
 		"gap":         {archivetest.Log(honest, 25, 30), 1, "expected the object log/0+20"},
 		"false-tick":  {archivetest.Log(honest, 20, honest.Head().Size), 1, "an observation"},
 	} {
-		b.upload(path, first, second, c.object)
-		b.expect(path, c.code, c.want)
+		b.upload(path+agent, first, second, c.object)
+		b.expect(path+agent, c.code, c.want)
 	}
+
+	b.upload("copied/btc/live-BTC-USD", first, second)
+	b.expect("copied/btc/live-BTC-USD", 1, "which this URL does not name")
 
 	older := b.ownersLedger(t.TempDir())
 	boot := regexp.MustCompile(`"epoch":\d+,(.*)`).FindSubmatch(first.Content)[1]
-	boot = regexp.MustCompile(`"rules":\d+`).ReplaceAll(boot, []byte(`"rules":20`))
+	boot = regexp.MustCompile(`"rules":\d+`).ReplaceAll(boot, []byte(`"rules":18`))
 	_, err = older.Commit(ledger.KindBoot, 1, 1, append([]byte("{"), boot...))
 	b.must(err)
-	b.upload("older-rules", archivetest.Log(older, 0, 1))
-	b.expect("older-rules", 2, "another logic version")
+	b.upload("older-rules"+agent, archivetest.Log(older, 0, 1))
+	b.expect("older-rules"+agent, 2, "logic version 18")
 
 	// On SeaweedFS, this upload hides an object from the plain listing, but not from that of
 	// versions.
-	b.upload("hidden", first, second)
-	b.put("hidden/"+second.Name+".versions/", nil)
-	b.expect("hidden", 0, "one history of 20 records")
+	b.upload("hidden"+agent, first, second)
+	b.put("hidden"+agent+"/"+second.Name+".versions/", nil)
+	b.expect("hidden"+agent, 0, "one history of 20 records")
 
 	ctx := t.Context()
-	name := "retried/" + second.Name
+	name := "retried" + agent + "/" + second.Name
 	stored, err := b.auditor.StatObject(ctx, auditBucket, name, minio.StatObjectOptions{})
 	b.must(err)
 	for i, err := range []error{
@@ -297,12 +294,12 @@ func forgeriesFailTheAudit(t *testing.T, b *auditedBucket) {
 		}
 	}
 	b.must(b.auditor.RemoveObject(ctx, auditBucket, name, minio.RemoveObjectOptions{}))
-	b.expect("retried", 1, "was deleted")
+	b.expect("retried"+agent, 1, "was deleted")
 	b.expect("typo", 2, "no records")
 
 	b.must(b.auditor.SuspendVersioning(ctx, auditBucket))
-	b.upload("suspended", archivetest.Log(better, 0, 10), first)
-	b.expect("suspended", 2, "keeps no versions")
+	b.upload("suspended"+agent, archivetest.Log(better, 0, 10), first)
+	b.expect("suspended"+agent, 2, "keeps no versions")
 	b.must(b.auditor.EnableVersioning(ctx, auditBucket))
-	b.expect("suspended", 2, "while the bucket kept no versions")
+	b.expect("suspended"+agent, 2, "while the bucket kept no versions")
 }

@@ -115,16 +115,13 @@ func TestFileThatIsNoSpecIsNotShown(t *testing.T) {
 			{"spec", "check", file}, {"spec", "check", "--json", file}, {"spec", "run", file, "--inputs", file},
 			{"spec", "show", file}, {"check", "--config", file},
 			{"backtest", "--config", file, "--data", file, "--ledger", filepath.Join(dir, "ledger")},
-			{"ledger", "verify-proof", file, "--key", "a+b"},
+			{"ledger", "verify-proof", file, "--key", "a+b"}, {"ledger", "verify", dir, "--key", file},
 		} {
 			code, stdout, stderr := command(t, args...)
 			if said := stdout + stderr; code == 0 || strings.Contains(said, secret[1:9]) || strings.Contains(said,
 				apiKey[:8]) || strings.Contains(said, apiSecret[:8]) {
 				t.Errorf("%s, %v: expected an error without the file's text, found exit %d: %s", name, args, code, said)
 			}
-		}
-		if key, err := keyFlag(file); key != "" || err == nil || strings.Contains(err.Error(), secret[1:9]) {
-			t.Errorf("%s as --key: expected an error without the file's text, found %q, %v", name, key, err)
 		}
 	}
 }

@@ -37,7 +37,7 @@ func whyCommand() *cobra.Command {
 			// In a pod this runs in the daemon's container, and garbage must not take the daemon's memory.
 			defer debug.SetGCPercent(debug.SetGCPercent(10))
 			if dir != "" {
-				if err := requireRecords(dir); err != nil {
+				if err := cli.RequireRecords(dir); err != nil {
 					return err
 				}
 				return q.answer(c.OutOrStdout(), "", explain.Units{}, dir)

@@ -1,6 +1,8 @@
 package replay
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -24,16 +26,23 @@ type Result struct {
 	// the records before them are pruned. The ledger's Merkle tree still commits to the pruned
 	// records.
 	Trusted []uint64 `json:"trusted,omitempty"`
-	// Followed lists the records of other logic versions. They were trusted, because only a taud of
-	// that version can replay them. The audit is then incomplete: a forger could claim another
-	// version to skip the replay.
+	// Followed lists the records of other logic versions. Their decisions can't be replayed, but Money
+	// covers them unless it names their version as unknown.
 	Followed []Range `json:"followed,omitempty"`
-	// RuleFiles lists the rule files that were in force during the replayed records.
-	RuleFiles []RuleFilePeriod `json:"rule_files"`
-	// Money is the result of the audit of the replayed records.
+	// Money is the result of the audit.
 	Money audit.Report `json:"money"`
-	// Symbol is BASE/QUOTE of the last boot record, or empty.
+	// State is the state after the last record.
+	State *core.State `json:"-"`
+	// Symbol is BASE/QUOTE of the last audited boot record, or empty.
 	Symbol string `json:"-"`
+}
+
+// OtherVersions returns the number of records in Followed.
+func (r *Result) OtherVersions() (records uint64) {
+	for _, f := range r.Followed {
+		records += f.Last - f.First + 1
+	}
+	return records
 }
 
 // Range is a run of records with one logic version. First and Last are sequence numbers.
@@ -87,8 +96,9 @@ func run(a *pass, progress func(done, total int64)) (Result, error) {
 				err = fmt.Errorf("replay of %s: expected a snapshot behind the pruned records, found none", dir)
 			}
 			a.result.Money = a.auditor.Report()
-			if boot := a.replayer.Boot; boot != nil {
-				a.result.Symbol = boot.Symbol
+			a.result.State = &a.replayer.State
+			if periods := a.result.Money.Periods; len(periods) > 0 {
+				a.result.Symbol = periods[len(periods)-1].Market
 			}
 			return a.result, err
 		}
@@ -152,8 +162,42 @@ func (a *pass) apply(rec *ledger.Record) error {
 	if err := a.auditor.Apply(rec); err != nil {
 		return err
 	}
+	if !a.replayer.Follows() {
+		if err := checkMembers(rec); err != nil {
+			return err
+		}
+	}
 	if a.tau != nil && rec.Kind == ledger.KindTick {
 		return a.tau.applied(&a.replayer, rec.Seq)
+	}
+	return nil
+}
+
+// checkMembers returns an error if a record of inputs has a member that this logic version does not know,
+// and that would therefore mislead a reader. Every other record is recomputed byte for byte.
+func checkMembers(rec *ledger.Record) error {
+	var known any
+	switch rec.Kind {
+	case ledger.KindBoot:
+		known = new(struct {
+			core.Boot
+			Books json.RawMessage
+		})
+	case ledger.KindCommand:
+		known = new(struct {
+			core.Command
+			Restore *ledger.Restored
+			Books   json.RawMessage
+		})
+	case ledger.KindShutdown:
+		known = new(core.Shutdown)
+	default:
+		return nil
+	}
+	decoder := json.NewDecoder(bytes.NewReader(rec.Body()))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(known); err != nil {
+		return &DivergedError{rec.Seq, "members", "those of a " + string(rec.Kind) + " record", err.Error()}
 	}
 	return nil
 }
@@ -164,7 +208,6 @@ func (a *pass) count(rec *ledger.Record) {
 	switch last := len(r.Followed) - 1; {
 	case !a.replayer.Follows():
 		r.Records++
-		a.noteRuleFiles(rec.Seq)
 		if rec.Kind == ledger.KindTick {
 			r.Ticks++
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
 // CheckLedger returns an error if the agent has no ledger yet.
@@ -143,4 +144,12 @@ func NoteIdle(c *cobra.Command, idle []*state.Agent, more string) {
 		fmt.Fprintf(c.ErrOrStderr(), "Paper or removed agents that are not running: %s.%s\n",
 			strings.Join(names, ", "), more)
 	}
+}
+
+// RequireRecords returns an error if a folder that the user has named can be read, and has no record.
+func RequireRecords(dir string) error {
+	for range ledger.Scan(dir, 0) {
+		return nil
+	}
+	return fmt.Errorf("%s is not a ledger: expected records in it, found none", dir)
 }

@@ -1,4 +1,4 @@
-package main
+package ledgercmd
 
 import (
 	"fmt"
@@ -55,7 +55,7 @@ func showCommand() *cobra.Command {
 			if follow {
 				return cli.AsCheckFailure(show.Follow(c.Context(), out, args[0], f, 200*time.Millisecond))
 			}
-			if err := requireRecords(args[0]); err != nil {
+			if err := cli.RequireRecords(args[0]); err != nil {
 				return err
 			}
 			return cli.AsCheckFailure(show.Records(out, args[0], f))
@@ -71,12 +71,4 @@ func showCommand() *cobra.Command {
 	c.Flags().BoolVarP(&follow, "follow", "f", false, "follow new records until interrupted")
 	c.Flags().BoolVar(&f.JSON, "json", false, "print the raw JSON lines")
 	return c
-}
-
-// requireRecords returns an error if a folder that the user has named can be read, and has no record.
-func requireRecords(dir string) error {
-	for range ledger.Scan(dir, 0) {
-		return nil
-	}
-	return fmt.Errorf("%s is not a ledger: expected records in it, found none", dir)
 }

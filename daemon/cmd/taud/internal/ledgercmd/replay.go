@@ -1,15 +1,14 @@
-package main
+package ledgercmd
 
 import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -22,7 +21,8 @@ import (
 
 const replayedTheSame = "every decision came out exactly as recorded"
 
-func replayCommand() *cobra.Command {
+// ReplayCommand returns taud replay.
+func ReplayCommand() *cobra.Command {
 	var asJSON bool
 	var a cli.AgentFlags
 	var inTau replay.TauOptions
@@ -30,7 +30,7 @@ func replayCommand() *cobra.Command {
 		Use:   "replay LEDGER",
 		Short: "Recompute every decision in a ledger byte for byte, and audit its money",
 		Args:  cobra.ExactArgs(1),
-		Long: "Recompute every decision in a ledger byte for byte, and audit its money.\n" +
+		Long: "Recompute every decision in a ledger byte for byte, audit its money, and print a statement.\n" +
 			"With --specs-dir, find the first tick at which those specs would have decided otherwise.\n" +
 			"With --tau-bin, have the official Tau binary run the recorded specs and rules, at 0.1 to 0.5 s a tick.",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -54,16 +54,13 @@ func replayCommand() *cobra.Command {
 			if err != nil {
 				return cli.AsCheckFailure(err)
 			}
-			var incomplete error
-			if len(r.Followed) > 0 {
-				incomplete = errors.New("the replay is incomplete: some records have another logic version")
-			}
+			v := verdictOn(&r)
 			if asJSON {
-				return errors.Join(json.NewEncoder(c.OutOrStdout()).Encode(r), incomplete)
+				return errors.Join(printJSON(c.OutOrStdout(), &r, &v, nil), lastLineOf(v.err()))
 			}
 			p := terminal.NewPrinter(c.OutOrStdout())
 			printReplayed(p, &r, result)
-			return errors.Join(p.Err(), incomplete)
+			return lastLineOf(v.print(p, fmt.Sprintf("the money in %d records adds up", auditedRecords(&r))))
 		},
 	}
 	cli.JSONFlag(c, &asJSON)
@@ -85,12 +82,20 @@ func printReplayed(p *terminal.Printer, r *replay.Result, result string) {
 			seq)
 	}
 	for _, f := range r.Followed {
-		p.Linef("records %d to %d have logic version %d, and were not replayed: "+
-			"replay them with a taud of that version", f.First, f.Last, f.LogicVersion)
+		checked := "so their money was audited, but their decisions were not replayed"
+		if slices.Contains(r.Money.UnknownVersions, f.LogicVersion) {
+			checked = "which this taud can neither audit nor replay"
+		}
+		p.Linef("records %d to %d have logic version %d, %s", f.First, f.Last, f.LogicVersion, checked)
 	}
-	p.Linef("replayed %d records, %d ticks: %s", r.Records, r.Ticks, result)
-	printMoney(p, explain.UnitsOf(r.Symbol), &r.Money)
-	printRuleFiles(p, r.RuleFiles)
+	if r.Records > 0 {
+		p.Linef("replayed %d records, %d ticks: %s", r.Records, r.Ticks, result)
+	}
+	if len(r.Money.Periods) > 0 {
+		p.Linef("audited %d orders: the agent's accounts match its trades, and each order's size was allowed",
+			r.Money.Orders)
+		printStatement(p, explain.UnitsOf(r.Symbol), &r.Money)
+	}
 }
 
 // replayEdited prints what the specs that a names would have changed in the ledger in dir.
@@ -147,28 +152,6 @@ func replayEdited(c *cobra.Command, dir string, a *cli.AgentFlags, asJSON bool) 
 	p.Linef("Later ticks can't be compared, because the agent would no longer be in the recorded state. " +
 		"To see what follows, run taud backtest with the same specs.")
 	return p.Err()
-}
-
-// printMoney prints the result of an audit that has passed.
-func printMoney(p *terminal.Printer, u explain.Units, m *audit.Report) {
-	p.Linef("audited %d orders: the agent's accounts match its trades, and each order's size and price were allowed",
-		m.Orders)
-	if m.PerDay != "" {
-		lostInAll := u.Money(m.LostInAll)
-		if strings.HasPrefix(m.LostInAll, "-") {
-			lostInAll = u.Money("0")
-		}
-		p.Linef("the largest loss in any 24 hours was %s (limit %s); overall, the agent has lost %s (limit %s)",
-			u.Money(m.WorstDay), u.Money(m.PerDay), lostInAll, u.Money(m.Total))
-	}
-	if w := m.WithoutStop; w != nil {
-		p.Linef("a position lacked a stop order at the exchange for at most %v at a time (see record %d)",
-			time.Duration(w.MS)*time.Millisecond, w.Seq)
-	}
-	for _, e := range m.Exceeded {
-		p.Linef("record %d: a loss of %s exceeds %s of %s, because %s",
-			e.Seq, u.Money(e.Lost), e.Setting, u.Money(e.Amount), strings.Join(e.Conditions, ", and "))
-	}
 }
 
 // printQuarantine names the cause of a quarantine that only the edited specs begin.

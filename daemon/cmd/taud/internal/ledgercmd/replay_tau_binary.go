@@ -1,16 +1,18 @@
-package main
+package ledgercmd
 
 import (
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
@@ -62,7 +64,7 @@ func replayInTau(c *cobra.Command, dir string, o replay.TauOptions, asJSON bool)
 	o.Progress = tickProgress(c.ErrOrStderr())
 	r, err := replay.InTau(c.Context(), dir, o)
 	if d := r.Difference; d != nil {
-		err = errors.Join(cli.CheckError{Err: fmt.Errorf("the Tau binary differs at tick %d", d.Tick)}, err)
+		err = errors.Join(cli.CheckError{Err: differenceError(d)}, err)
 	} else if err != nil {
 		err = cli.AsCheckFailure(fmt.Errorf("could not check: %w", err))
 	}
@@ -73,6 +75,15 @@ func replayInTau(c *cobra.Command, dir string, o replay.TauOptions, asJSON bool)
 	printTauCoverage(p, &r)
 	printTauOutcome(p, &r)
 	return errors.Join(err, p.Err())
+}
+
+// differenceError blames the record if both engines agree, and otherwise the binary.
+func differenceError(d *replay.TauDifference) error {
+	if slices.ContainsFunc(d.Streams, func(m engine.Mismatch) bool { return m.Tau != m.Embedded }) {
+		return fmt.Errorf("the Tau binary differs at tick %d", d.Tick)
+	}
+	return fmt.Errorf("the record of tick %d is wrong: the Tau binary and the embedded engine agree on another value",
+		d.Tick)
 }
 
 func tickProgress(w io.Writer) func(tick, last uint64) {
@@ -117,7 +128,7 @@ func printTauOutcome(p *terminal.Printer, r *replay.TauResult) {
 	if d == nil {
 		return
 	}
-	p.Linef("Tau first differs at tick %d, at %s.", d.Tick, time.UnixMilli(d.MS).UTC().Format(time.RFC3339))
+	p.Linef("The first difference is at tick %d, at %s.", d.Tick, time.UnixMilli(d.MS).UTC().Format(time.RFC3339))
 	for _, m := range d.Streams {
 		recorded := ""
 		if m.Recorded != nil {

@@ -1,4 +1,4 @@
-package main
+package ledgercmd
 
 import (
 	"cmp"
@@ -18,7 +18,7 @@ import (
 )
 
 func fetchCommand() *cobra.Command {
-	var audit bool
+	var audit, asJSON bool
 	c := &cobra.Command{
 		Use:   "fetch URL FOLDER",
 		Short: "Copy every record from a ledger's archive to a new folder, and verify the copy",
@@ -32,14 +32,18 @@ func fetchCommand() *cobra.Command {
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if audit {
-				return auditNotPassed(auditArchive(c, args[0], args[1]))
+				return lastLineOf(auditArchive(c, args[0], args[1], asJSON))
+			}
+			if asJSON {
+				return errors.New("--json needs --audit")
 			}
 			return fetchArchive(c, args[0], args[1])
 		},
 	}
 	c.Flags().BoolVar(&audit, "audit", false,
 		"also check in a versioned bucket that no record was replaced or deleted, show when the records arrived, "+
-			"and replay them")
+			"replay them, and print a statement")
+	cli.JSONFlag(c, &asJSON)
 	return c
 }
 

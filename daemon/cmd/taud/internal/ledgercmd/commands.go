@@ -1,4 +1,4 @@
-package main
+package ledgercmd
 
 import (
 	"errors"
@@ -16,7 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/span"
 )
 
-func ledgerCommand() *cobra.Command {
+// Command returns taud ledger, with its subcommands.
+func Command() *cobra.Command {
 	c := &cobra.Command{Use: "ledger", Short: "Verify, inspect, prove, back up and restore a ledger"}
 	c.AddCommand(verifyCommand(), cli.OnLedger(showCommand(), 1, 0),
 		cli.OnLedger(rotateKeyCommand(), 1, 0), cli.OnLedger(backupCommand(), 2, 0),

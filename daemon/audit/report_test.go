@@ -1,0 +1,139 @@
+package audit_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/taudaemon/taudaemon/daemon/audit"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+func TestLooserTermsAreNamed(t *testing.T) {
+	const tight = "risk: {maxDrawdownBps: 900, trailingStopBps: 500, exchangeStop: true}"
+	for edit, want := range map[string]string{
+		"economics: {capital: '2000'}":                         "capital",
+		"economics: {capital: '999', tradeQuantity: '3'}":      "",
+		"economics: {tradeQuantity: '4.5'}":                    "size of a buy",
+		"economics: {tradeQuantity: null, tradeShareBps: 100}": "size of a buy",
+		"risk: {maxLossPerDay: '100'}":                         "daily loss limit",
+		"risk: {maxLossPerDay: '29', maxTotalLoss: '150.5'}":   "total loss limit",
+		"risk: {maxLossPerDay: null, maxTotalLoss: null}":      "daily loss limit, total loss limit",
+		"risk: {maxDrawdownBps: 901, stopLossBps: 299}":        "drawdown limit",
+		"risk: {maxDrawdownBps: 899, stopLossBps: 301}":        "stop-loss",
+		"risk: {stopLossBps: null}":                            "stop-loss",
+		"risk: {trailingStopBps: null}":                        "trailing stop",
+		"risk: {trailingStartBps: 600}":                        "trailing stop",
+		"risk: {exchangeStop: false}":                          "exchange stop",
+	} {
+		a := agenttest.New(t, spec, tight)
+		a.Start()
+		a.Spec += edit + "\n"
+		a.Restart()
+		got, err := run(a.Records())
+		if err != nil || len(got.Periods) != 2 || strings.Join(got.Periods[1].Looser, ", ") != want {
+			t.Errorf("%s: expected a second period with %q, found %+v, %v", edit, want, got.Periods, err)
+		}
+	}
+}
+
+func TestModeIsLiveOnlyAtARealVenue(t *testing.T) {
+	a := agenttest.New(t, spec)
+	a.Start()
+	for boot, want := range map[string]string{
+		`"boot_id":"a","mode":"live","market":"kraken https://a XBTUSD"`:          "live",
+		`"boot_id":"a","mode":"live","market":"binance demo https://a BTCUSD"`:    "live-demo",
+		`"boot_id":"a","mode":"live","market":"binance testnet https://a BTCUSD"`: "live-testnet",
+		`"boot_id":"a","mode":"paper","market":"kraken https://a XBTUSD"`:         "paper",
+		`"boot_id":"a","mode":"live","market":"paper BTC/USD"`:                    "paper",
+		`"boot_id":"a","mode":"live"`:                                             "paper",
+		`"boot_id":"backtest","mode":"live","market":"kraken https://a XBTUSD"`:   "paper",
+	} {
+		got, err := run(edited(t, a.Records(), `"boot_id":"\w+","mode":"paper"`, boot))
+		if err != nil || got.Periods[0].Mode != want {
+			t.Errorf("%s: expected %s, found %+v, %v", boot, want, got.Periods, err)
+		}
+	}
+}
+
+// olderVersion returns the records of a losing trade, which claim the logic version of 0.5.0.
+func olderVersion(t *testing.T) []*ledger.Record {
+	return edited(t, trade(t, 10, "96").Records(), `"rules":\d+`, `"rules":23`)
+}
+
+// No replay would notice these edits, because the records claim an older version.
+func TestRecordWithTwoReadingsFailsTheAudit(t *testing.T) {
+	records := olderVersion(t)
+	var many strings.Builder
+	for i := range 257 {
+		fmt.Fprintf(&many, `"m%d":0,`, i)
+	}
+	for _, c := range []struct{ pattern, replacement, want string }{
+		{`"per_day":"30"`, `"per_day":"3","Per_Day":"30"`, `found "Per_Day"`},
+		{`"per_day":"30"`, `"per_day":"3","per_day":"30"`, `found "per_day" twice`},
+		{`"per_day":"30"`, `"per_day":"3","per_\u0064ay":"30"`, `found \u0064`},
+		{`"loss_bps":300`, `"loss_bps":3,"loſs_bps":300`, "names of lowercase letters"},
+		{`"mode":"paper"`, `"mode":"p\u0061per"`, `found \u0061`},
+		{`"mode":"paper"`, `"mode":"paper","symbol":"A\/B"`, `found \/`},
+		{`"act":`, `"ACT":`, `found "ACT"`},
+		{`"fills":\[\{`, `"fills":[{"px":"1",`, `found "px" twice`},
+		{`"fills":\[\{`, `"fills":[{` + many.String(), "at most 256 members"},
+		{`"side":"sell","result"`, `"side":"buy","result"`, "side: expected the order's"},
+		{`"side":"sell","result":"filled"`, `"side":"sell","result":"dust"`, "fills: expected none"},
+		{`"act":\{"side":"sell"`, `"act":{"side":"Sell"`, "act.side: expected buy, sell or burn"},
+		{`"position":"4"`, `"position":"0"`, "position: expected 4, found 0"},
+		{`"price":"96"`, `"price":"100"`, "facts.price: expected at most the highest quote"},
+		{`"fee":"0.384"`, `"fee":"-5"`, "no negative amount"},
+		{`"result":"filled"`, `"result":"filled","gas":"-1"`, "gas: expected at least none"},
+		{`"loss_bps":300`, `"loss_bps":-1`, "distances of at least 0"},
+		{`"specs":\[`, `"specs":[{},`, "specs: expected 9, found 10"},
+		{`"text":"`, `"text":" `, "specs[0].digest"},
+		{`"cash":"599.6"`, `"cash":"600"`, "books.cash"},
+		{`"trade_qty":"4"`, `"trade_qty":"3"`, "at most tradeQuantity"},
+		{`"exit":"StopLoss",`, ``, "because the stop is at 97"},
+		{`"limit":"95.06"`, `"limit":"95"`, "at least the floor"},
+	} {
+		if _, err := run(edited(t, records, c.pattern, c.replacement)); err == nil ||
+			!strings.Contains(err.Error(), c.want) {
+			t.Errorf("%.50s: expected an error with %q, found %v", c.replacement, c.want, err)
+		}
+	}
+}
+
+func TestOwnersAmountsAreListed(t *testing.T) {
+	records := edited(t, olderVersion(t), `"side":"sell","result":"filled"`, `$0,"resolution":{"by":"ada"}`)
+	got, err := run(records)
+	if err != nil || len(got.Statements) != 1 {
+		t.Fatalf("expected one statement, found %+v, %v", got.Statements, err)
+	}
+	s := got.Statements[0]
+	want := []string{string(audit.ManualResolution), "sell", "4", "96", "96"}
+	if diff := cmp.Diff(want, []string{string(s.Kind), s.Side, s.Qty, s.Price, s.Before.Price}); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestOrderWithoutAResultIsReported(t *testing.T) {
+	records := olderVersion(t)
+	outcome := slices.IndexFunc(records, func(r *ledger.Record) bool { return r.Kind == ledger.KindOutcome })
+	if got, err := run(records[:outcome]); err != nil || got.OpenOrder != "buy" {
+		t.Errorf("expected an open buy, found %+v, %v", got, err)
+	}
+}
+
+func TestPositionIsNeverValuedAboveItsQuotes(t *testing.T) {
+	a := agenttest.New(t, spec)
+	a.Start()
+	a.Until("a position", 10, a.Holding)
+	a.Price = agenttest.At("98")
+	a.Tick(1)
+	records := edited(t, a.Records(), `"fresh":\{"ok":true(,"median":"98".*?)"price":"98"`,
+		`"fresh":{"ok":false$1"price":"120"`)
+	if got, err := run(records); err != nil || got.Position.LastPrice.Price != "98" {
+		t.Errorf("expected a price of 98, found %+v, %v", got.Position, err)
+	}
+}

@@ -1,0 +1,205 @@
+package audit
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/specs"
+)
+
+// This file lists the terms under which an agent has traded. The owner chooses them, so an agent that has
+// kept its limits is only as safe as those limits were.
+
+// TermsPeriod is a run of consecutive audited records with the same terms.
+type TermsPeriod struct {
+	// First and Last are sequence numbers, and FirstMS and LastMS the Unix times of those records.
+	First   uint64 `json:"first"`
+	Last    uint64 `json:"last"`
+	FirstMS int64  `json:"first_ms"`
+	LastMS  int64  `json:"last_ms"`
+	Terms
+	// Looser names the terms that allow more risk than in the period before, or that belong to another agent.
+	Looser []string `json:"looser,omitempty"`
+}
+
+// Terms are the settings that bound an agent's risk. Money is an exact decimal, in quote units.
+type Terms struct {
+	Name string `json:"name"`
+	// Mode is paper, live, live-demo or live-testnet. It is paper whenever the fills were simulated.
+	Mode string `json:"mode"`
+	// Market is BASE/QUOTE, or empty. Venue names the exchange or the wallet. It is "backtest" for a
+	// backtest, and empty on paper.
+	Market  string `json:"market"`
+	Venue   string `json:"venue,omitempty"`
+	Capital string `json:"capital"`
+	// TradeQty is the size of a buy in base units, unless a buy spends TradeShareBps of the cash.
+	TradeQty      string `json:"trade_qty,omitempty"`
+	TradeShareBps int64  `json:"trade_share_bps,omitzero"`
+	// PerDay and Total are the loss limits. Both are empty if the agent has none.
+	PerDay string `json:"max_loss_per_day,omitempty"`
+	Total  string `json:"max_total_loss,omitempty"`
+	// These distances are 0 if they are not set.
+	DrawdownBps      int64 `json:"max_drawdown_bps"`
+	StopLossBps      int64 `json:"stop_loss_bps"`
+	TrailingBps      int64 `json:"trailing_stop_bps,omitzero"`
+	TrailingStartBps int64 `json:"trailing_start_bps,omitzero"`
+	ExchangeStop     bool  `json:"exchange_stop"`
+	// Rules lists the rule files and the rules of the manifest. It is never nil.
+	Rules []Digest `json:"rules"`
+	// CustomSpecs lists those of the nine specs that differ from the bundled ones.
+	CustomSpecs []Digest `json:"custom_specs,omitempty"`
+}
+
+// Digest identifies a spec or a rule. For a file, SHA256 is what sha256sum prints.
+type Digest struct {
+	Name   string `json:"name"`
+	SHA256 string `json:"sha256"`
+	// Sells is true for a rule that also closes the position.
+	Sells bool `json:"sells,omitempty"`
+}
+
+func digestOf(name, text string) Digest {
+	return Digest{Name: name, SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(text)))}
+}
+
+// terms returns the terms of a boot record, as the audit applies them.
+func (b *bootRecord) terms() (Terms, error) {
+	s := &b.Params
+	t := Terms{
+		Name:             b.Name,
+		Market:           b.Symbol,
+		Capital:          s.Capital.String(),
+		DrawdownBps:      s.Risk.MaxDrawdownBps,
+		StopLossBps:      s.Risk.Stops.LossBps,
+		TrailingBps:      s.Risk.Stops.TrailingBps,
+		TrailingStartBps: s.Risk.TrailingStartBps,
+		ExchangeStop:     s.StopStepBps > 0,
+		Rules:            []Digest{},
+	}
+	t.Mode, t.Venue = b.modeAndVenue()
+	if s.TradeShareBps > 0 {
+		t.TradeShareBps = s.TradeShareBps
+	} else {
+		t.TradeQty = s.TradeQty.String()
+	}
+	if s.Budget.PerDay.positive() {
+		t.PerDay = s.Budget.PerDay.String()
+		t.Total = s.Budget.Total.String()
+	}
+	for _, rule := range s.OwnerRules {
+		d := digestOf(rule.Name, rule.Spec)
+		d.Sells = rule.Exit
+		t.Rules = append(t.Rules, d)
+	}
+	if least := min(t.DrawdownBps, t.StopLossBps, t.TrailingBps, t.TrailingStartBps); least < 0 {
+		return t, fmt.Errorf("params.risk: expected distances of at least 0, found %d", least)
+	}
+	var err error
+	t.CustomSpecs, err = b.customSpecs()
+	return t, err
+}
+
+// modeAndVenue returns Terms.Mode and Terms.Venue. The mode of a boot record is not enough, because a
+// backtest keeps the mode of its manifest, and an exchange's sandbox counts as live.
+func (b *bootRecord) modeAndVenue() (mode, venue string) {
+	words := strings.Fields(b.Market)
+	switch {
+	case b.BootID == "backtest":
+		return "paper", "backtest"
+	case b.Mode != "live" || len(words) < 2 || words[0] == "paper":
+		return "paper", ""
+	case words[1] == "demo" || words[1] == "testnet":
+		return "live-" + words[1], b.Market
+	}
+	return "live", b.Market
+}
+
+// customSpecs returns the specs that are not the bundled ones for their place. A file's name proves nothing.
+func (b *bootRecord) customSpecs() (custom []Digest, _ error) {
+	if want := len(specs.Supporting) + 1; len(b.Specs) != want {
+		return nil, fmt.Errorf("specs: expected %d, found %d", want, len(b.Specs))
+	}
+	bundled := specs.Bundled()
+	for i, spec := range b.Specs {
+		d := digestOf(spec.Name, spec.Text)
+		if want := "sha256:" + d.SHA256; spec.Digest != want {
+			return nil, fmt.Errorf("specs[%d].digest: expected %s, found %.80q", i, want, spec.Digest)
+		}
+		choices := []string{specs.KernelV35, specs.KernelLongHold}
+		if i < len(specs.Supporting) {
+			choices = specs.Supporting[i : i+1]
+		}
+		if !slices.ContainsFunc(choices, func(file string) bool { return bundled[path.Base(file)] == spec.Text }) {
+			custom = append(custom, d)
+		}
+	}
+	return custom, nil
+}
+
+// beginTerms makes t the terms from the record rec on. It begins a period unless the last one goes on.
+func (a *Auditor) beginTerms(rec *ledger.Record, t *Terms) {
+	next := TermsPeriod{First: rec.Seq, FirstMS: rec.UnixMilli, Terms: *t}
+	if n := len(a.report.Periods); n > 0 {
+		last := &a.report.Periods[n-1]
+		if last.Last+1 == rec.Seq && reflect.DeepEqual(last.Terms, *t) {
+			return
+		}
+		next.Looser = t.looserThan(&last.Terms)
+	}
+	a.report.Periods = append(a.report.Periods, next)
+}
+
+// extendTerms adds an audited record to the last period.
+func (a *Auditor) extendTerms(rec *ledger.Record) {
+	if n := len(a.report.Periods); n > 0 {
+		a.report.Periods[n-1].Last = rec.Seq
+		a.report.Periods[n-1].LastMS = rec.UnixMilli
+	}
+}
+
+// looserThan names the terms that may allow more risk than those before. An edited rule or spec always
+// counts, because the audit does not compare what two texts allow.
+func (t *Terms) looserThan(before *Terms) (names []string) {
+	otherUnit := (t.TradeQty == "") != (before.TradeQty == "")
+	startsLater := before.TrailingBps > 0 && t.TrailingStartBps > before.TrailingStartBps
+	for _, c := range []struct {
+		name   string
+		looser bool
+	}{
+		{"name", t.Name != before.Name},
+		{"mode", t.Mode != before.Mode},
+		{"market", t.Market != before.Market || t.Venue != before.Venue},
+		{"capital", isRaised(before.Capital, t.Capital)},
+		{"size of a buy", otherUnit || isRaised(before.TradeQty, t.TradeQty) || t.TradeShareBps > before.TradeShareBps},
+		{"daily loss limit", isRaised(before.PerDay, t.PerDay)},
+		{"total loss limit", isRaised(before.Total, t.Total)},
+		{"drawdown limit", isWidened(before.DrawdownBps, t.DrawdownBps)},
+		{"stop-loss", isWidened(before.StopLossBps, t.StopLossBps)},
+		{"trailing stop", isWidened(before.TrailingBps, t.TrailingBps) || startsLater},
+		{"exchange stop", before.ExchangeStop && !t.ExchangeStop},
+		{"rules", !containsAll(t.Rules, before.Rules)},
+		{"specs", !containsAll(before.CustomSpecs, t.CustomSpecs)},
+	} {
+		if c.looser {
+			names = append(names, c.name)
+		}
+	}
+	return names
+}
+
+// isRaised reports whether a limit was raised or removed. Each is a decimal, or empty if it is not set.
+func isRaised(before, after string) bool {
+	return before != "" && (after == "" || decimal(after).above(decimal(before)))
+}
+
+// isWidened reports whether a distance was widened or removed. Each is 0 if it is not set.
+func isWidened(before, after int64) bool { return tighter(before, after) != after }
+
+func containsAll(all, some []Digest) bool {
+	return !slices.ContainsFunc(some, func(d Digest) bool { return !slices.Contains(all, d) })
+}

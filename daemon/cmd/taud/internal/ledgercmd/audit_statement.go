@@ -1,0 +1,204 @@
+package ledgercmd
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/audit"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
+)
+
+// printStatement prints what an investor needs to know: the terms of each period, the result, and what
+// the owner has stated.
+func printStatement(p *terminal.Printer, u explain.Units, m *audit.Report) {
+	// The ledger's owner has chosen the names in these rows, and must not be able to add a line.
+	row := func(label, format string, args ...any) {
+		p.Linef("%-9s %s", label, terminal.Line(fmt.Sprintf(format, args...)))
+	}
+	for i := range m.Periods {
+		printPeriod(row, &m.Periods[i])
+	}
+	unchecked, covered := coverage(m)
+	row("result", "%s realized, after fees and before burns%s", u.PnL(m.Realized), unchecked)
+	row("fees", "%s, including gas%s", u.Money(m.Fees), covered)
+	row("burned", "%s%s", u.Money(m.Burned), unchecked)
+	row("worst day", "%s%s", describeWorstDay(u, m.WorstDay), covered)
+	row("position", "%s", describePosition(u, m.Position))
+	if m.OpenOrder != "" {
+		row("order", "the ledger ends before the result of a %s order", m.OpenOrder)
+	}
+	if w := m.WithoutStop; w != nil {
+		row("stop", "a position lacked a stop order at the exchange for at most %v at a time (see record %d)%s",
+			time.Duration(w.MS)*time.Millisecond, w.Seq, covered)
+	}
+	for _, e := range m.Exceeded {
+		row("exceeded", "record %d: a loss of %s exceeds %s of %s, because %s",
+			e.Seq, u.Money(e.Lost), e.Setting, u.Money(e.Amount), strings.Join(e.Conditions, ", and "))
+	}
+	for i := range m.Statements {
+		row("stated", "record %d: %s", m.Statements[i].Seq, describeStatement(u, &m.Statements[i]))
+	}
+	for _, seq := range m.Downgrades {
+		row("version", "record %d has a lower logic version than the records before it", seq)
+	}
+	for _, version := range m.UnreleasedVersions {
+		row("version", "no release has logic version %d", version)
+	}
+}
+
+// printPeriod prints the line of a period, and then its files in the format of sha256sum.
+func printPeriod(row func(label, format string, args ...any), t *audit.TermsPeriod) {
+	row("terms", "records %d to %d, %s to %s: %s",
+		t.First, t.Last, minute(t.FirstMS), minute(t.LastMS), describeTerms(&t.Terms))
+	for _, rule := range t.Rules {
+		if rules.IsFile(rule.Name) {
+			row("", "%s  %s", rule.SHA256, rule.Name)
+		}
+	}
+	for _, spec := range t.CustomSpecs {
+		row("", "%s  %s", spec.SHA256, spec.Name)
+	}
+	if len(t.Looser) > 0 {
+		row("looser", "than before, from record %d: %s", t.First, strings.Join(t.Looser, ", "))
+	}
+}
+
+func describeTerms(t *audit.Terms) string {
+	u := explain.UnitsOf(t.Market)
+	agent := strings.Join([]string{t.Name, t.Mode, cmp.Or(t.Market, "no named market")}, ", ")
+	if t.Venue != "" {
+		agent += " (" + t.Venue + ")"
+	}
+	size := u.Quantity(t.TradeQty)
+	if t.TradeShareBps > 0 {
+		size = percent(t.TradeShareBps) + " of the cash"
+	}
+	limits := "no loss limits"
+	if t.PerDay != "" {
+		limits = fmt.Sprintf("loss limits of %s a day and %s in total", u.Money(t.PerDay), u.Money(t.Total))
+	}
+	if t.DrawdownBps > 0 {
+		limits += ", drawdown limit " + percent(t.DrawdownBps)
+	}
+	clauses := []string{agent, "capital " + u.Money(t.Capital) + ", buys of up to " + size, limits, describeStops(t)}
+	if len(t.Rules) > 0 {
+		clauses = append(clauses, "rules "+names(t.Rules))
+	} else {
+		clauses = append(clauses, "no rules")
+	}
+	if len(t.CustomSpecs) > 0 {
+		return strings.Join(append(clauses, "custom specs "+names(t.CustomSpecs)), "; ")
+	}
+	return strings.Join(append(clauses, "bundled specs"), "; ")
+}
+
+func describeStops(t *audit.Terms) string {
+	text := "no stop-loss"
+	if t.StopLossBps > 0 {
+		text = "stop-loss " + percent(t.StopLossBps)
+	}
+	if t.TrailingBps > 0 {
+		text += ", trailing stop " + percent(t.TrailingBps)
+		if t.TrailingStartBps > 0 {
+			text += " from a gain of " + percent(t.TrailingStartBps)
+		}
+	}
+	if t.ExchangeStop {
+		text += ", with a stop order at the exchange"
+	}
+	return text
+}
+
+func names(all []audit.Digest) string {
+	var each []string
+	for _, d := range all {
+		each = append(each, d.Name)
+	}
+	return strings.Join(each, ", ")
+}
+
+// coverage returns two clauses to append if the audit has not seen every trade. The first is for a figure
+// that includes stated balances, and the second for one that leaves the unseen trades out.
+func coverage(m *audit.Report) (unchecked, covered string) {
+	if len(m.Trusted) == 0 {
+		return "", ""
+	}
+	var ranges []string
+	first := m.Periods[0].First
+	for i := range m.Periods {
+		last := m.Periods[i].Last
+		if i+1 < len(m.Periods) && m.Periods[i+1].First == last+1 {
+			continue
+		}
+		ranges = append(ranges, fmt.Sprintf("%d to %d", first, last))
+		if i+1 < len(m.Periods) {
+			first = m.Periods[i+1].First
+		}
+	}
+	return fmt.Sprintf(" (includes the unchecked balances of record %d)", slices.Max(m.Trusted)),
+		" (only in records " + strings.Join(ranges, ", ") + ")"
+}
+
+func describeWorstDay(u explain.Units, w *audit.WorstDay) string {
+	if w == nil {
+		return "no realized loss"
+	}
+	limit := "without a daily limit"
+	if w.Limit != "" {
+		limit = "against a limit of " + u.Money(w.Limit)
+	}
+	return fmt.Sprintf("%s lost in the 24 hours up to %s, %s", u.Money(w.Lost), minute(w.MS), limit)
+}
+
+func describePosition(u explain.Units, held *audit.Position) string {
+	if held == nil {
+		return "none"
+	}
+	text := fmt.Sprintf("%s that cost %s", u.Quantity(held.Qty), u.Money(held.Cost))
+	if held.LastPrice == nil {
+		return text + "; its value is unknown, because the audited records have no price"
+	}
+	return fmt.Sprintf("%s; %s unrealized at the last recorded price, %s",
+		text, u.PnL(held.Unrealized), describePrice(u, held.LastPrice))
+}
+
+func describeStatement(u explain.Units, s *audit.Statement) string {
+	amount := u.Quantity(s.Qty) + " at " + u.Price(s.Price)
+	var text string
+	switch s.Kind {
+	case audit.OpeningBalances:
+		return "the owner set new balances, as after a lost ledger"
+	case audit.WriteOff:
+		text = "the owner wrote off " + amount
+	case audit.ManualSale:
+		text = "the owner sold " + amount + " manually"
+	case audit.ManualResolution:
+		text = fmt.Sprintf("the owner resolved a %s order manually, with %s", s.Side, amount)
+		if s.Qty == "" {
+			text = fmt.Sprintf("the owner resolved a %s order manually, without a fill", s.Side)
+		}
+	}
+	before := "no price was recorded before it"
+	if s.Before != nil {
+		before = "the recorded price before was " + describePrice(u, s.Before)
+	}
+	after := "no price was recorded after it"
+	if s.After != nil {
+		after = "the next was " + describePrice(u, s.After)
+	}
+	return fmt.Sprintf("%s; %s, and %s", text, before, after)
+}
+
+func describePrice(u explain.Units, p *audit.Price) string {
+	return u.Price(p.Price) + " (" + minute(p.MS) + ")"
+}
+
+func minute(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04 UTC") }
+
+func percent(bps int64) string { return strconv.FormatFloat(float64(bps)/100, 'f', -1, 64) + " %" }

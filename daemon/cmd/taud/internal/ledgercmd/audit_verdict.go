@@ -1,0 +1,141 @@
+package ledgercmd
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/audit"
+	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
+)
+
+// This file makes the last line of an audit. A reader may see no other line, so that line names
+// everything that limits the result.
+
+// verdict is the conclusion of an audit that has found no wrong record.
+type verdict struct {
+	// Incomplete is why the audit could not cover the whole history, or "".
+	Incomplete string `json:"incomplete,omitempty"`
+	// Warnings are clauses on what an honest owner may cause, but a dishonest one could hide behind.
+	Warnings []string `json:"warnings"`
+	// NotReplayed is the number of records whose decisions were not recomputed.
+	NotReplayed uint64 `json:"not_replayed"`
+}
+
+// verdictOn returns the conclusion from a replay.
+func verdictOn(r *replay.Result) verdict {
+	m := &r.Money
+	v := verdict{Warnings: []string{}, NotReplayed: r.OtherVersions() + r.Pruned + r.Passed}
+	if len(m.UnknownVersions) > 0 {
+		v.Incomplete = fmt.Sprintf("some records have logic version %d, and this taud can audit only the versions %d to %d",
+			m.UnknownVersions[0], audit.OldestVersion, core.LogicVersion)
+	}
+	hasCustomSpecs := func(p audit.TermsPeriod) bool { return len(p.CustomSpecs) > 0 }
+	isLooser := func(p audit.TermsPeriod) bool { return len(p.Looser) > 0 }
+	for _, c := range []struct {
+		applies bool
+		warning string
+	}{
+		{len(m.Exceeded) > 0, "a loss exceeded its limit"},
+		{slices.ContainsFunc(m.Periods, isLooser), "the terms became looser"},
+		{slices.ContainsFunc(m.Periods, hasCustomSpecs), "the agent ran specs that are not the bundled ones"},
+		{len(m.Statements) > 0, "the result includes amounts that the owner has stated"},
+		{r.Pruned > 0, "the balances after the pruned records could not be checked"},
+		{len(m.Downgrades) > 0, "the logic version decreases"},
+		{len(m.UnreleasedVersions) > 0, "some records have a logic version that was never released"},
+	} {
+		if c.applies {
+			v.Warnings = append(v.Warnings, c.warning)
+		}
+	}
+	return v
+}
+
+// auditedRecords returns the number of records whose money was audited.
+func auditedRecords(r *replay.Result) (records uint64) {
+	for i := range r.Money.Periods {
+		records += r.Money.Periods[i].Last - r.Money.Periods[i].First + 1
+	}
+	return records
+}
+
+func (v *verdict) err() error {
+	if v.Incomplete != "" {
+		return errors.New(v.Incomplete)
+	}
+	return nil
+}
+
+// print prints the last line of an audit that has passed, or else returns why it is incomplete. shown
+// is a clause on what the audit has shown.
+func (v *verdict) print(p *terminal.Printer, shown string) error {
+	if err := v.err(); err != nil {
+		return errors.Join(err, p.Err())
+	}
+	replayed := ", and every decision replays."
+	if v.NotReplayed > 0 {
+		replayed = fmt.Sprintf(", but the decisions of %d records were not replayed.", v.NotReplayed)
+	}
+	if len(v.Warnings) == 0 {
+		p.Linef("The audit passed: %s%s", shown, replayed)
+	} else {
+		p.Linef("The audit passed with a warning: %s. %s%s",
+			strings.Join(v.Warnings, "; "), strings.ToUpper(shown[:1])+shown[1:], replayed)
+	}
+	return p.Err()
+}
+
+// lastLineOf turns an audit's error into its last line. It keeps only the text of the cause, which
+// [ledger.DescribeError] would split into two lines.
+func lastLineOf(err error) error {
+	switch {
+	case err == nil, errors.Is(err, context.Canceled):
+		return err
+	case errors.As(err, new(cli.CheckError)):
+		return cli.CheckError{Err: errors.New("The audit failed: " + err.Error() + ".")}
+	}
+	return errors.New("The audit is incomplete: " + err.Error() + ".")
+}
+
+// archiveSummary is what --json shows of an archive. Times are in milliseconds.
+type archiveSummary struct {
+	Key              string      `json:"key"`
+	Size             uint64      `json:"size"`
+	Head             ledger.Hash `json:"head"`
+	Root             ledger.Hash `json:"root"`
+	LastArrivalMS    int64       `json:"last_arrival_ms,omitzero"`
+	OrderDelayMS     int64       `json:"order_delay_ms"`
+	RecordDelayMS    int64       `json:"record_delay_ms"`
+	LongestSilenceMS int64       `json:"longest_silence_ms"`
+}
+
+// printJSON prints an audit as one JSON object. found is nil for a ledger in a folder.
+func printJSON(out io.Writer, r *replay.Result, v *verdict, found *archive.Audited) error {
+	result := struct {
+		*replay.Result
+		*verdict
+		Archive *archiveSummary `json:"archive,omitempty"`
+	}{Result: r, verdict: v}
+	if found != nil {
+		result.Archive = &archiveSummary{
+			Key:              found.Key,
+			Size:             found.Head.Size,
+			Head:             found.Head.Leaf,
+			Root:             found.Head.Root,
+			LastArrivalMS:    max(found.Last.UnixMilli(), 0),
+			OrderDelayMS:     found.Order.Milliseconds(),
+			RecordDelayMS:    found.Record.Milliseconds(),
+			LongestSilenceMS: found.Silence.Milliseconds(),
+		}
+	}
+	return json.NewEncoder(out).Encode(result)
+}

@@ -1,0 +1,201 @@
+package main
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/audit"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+const replayedTheSame = "every decision came out exactly as recorded"
+
+// holder returns a running agent that has bought one coin at 100, with a fee of 0.10.
+func holder(t *testing.T, more ...string) *agenttest.Agent {
+	a := agenttest.New(t, append([]string{"market: ETH/USD",
+		"risk: {maxLossPerDay: '30', maxTotalLoss: '150', stopLossBps: 2000}"}, more...)...)
+	a.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
+	a.Start()
+	a.Until("a position", 10, a.Holding)
+	return a
+}
+
+// appendForged appends a record to a stopped agent's ledger, and signs it with the owner's key.
+func appendForged(a *agenttest.Agent, kind ledger.Kind, body []byte) {
+	a.T.Helper()
+	l, found, err := ledger.Open(a.Dir, a.LedgerOptions)
+	a.Must(err)
+	_, err = l.Commit(kind, a.Clock.Now().UnixMilli(), found.HighestEpoch, body)
+	a.Must(errors.Join(err, l.Close()))
+}
+
+// withBooks returns the body of a record that states these books.
+func withBooks(a *agenttest.Agent, body any, books *core.Books) []byte {
+	encoded, err := core.Encode(body)
+	a.Must(err)
+	encoded, err = core.AppendBooks(encoded, books)
+	a.Must(err)
+	return encoded
+}
+
+// expectAudit runs taud replay, and looks for each text in its output. In a text, … stands for the rest of a line.
+func expectAudit(t *testing.T, dir string, wantCode int, texts ...string) {
+	t.Helper()
+	code, out, stderr := command(t, "replay", dir)
+	for _, text := range texts {
+		pattern := strings.ReplaceAll(regexp.QuoteMeta(text), "…", ".*")
+		if code != wantCode || !regexp.MustCompile(pattern).MatchString(out+stderr) {
+			t.Errorf("want exit code %d and %q, got %d and\n%s%s", wantCode, text, code, out, stderr)
+		}
+	}
+}
+
+func TestReplayAuditsTheLedgerOfEachRelease(t *testing.T) {
+	for _, version := range audit.ReleasedVersions() {
+		expectAudit(t, fmt.Sprintf("../../loop/testdata/rules-%d", version), exitGood,
+			"audited 5 orders", "; bundled specs\nresult    -1.20 realized", "\nfees      0.299,",
+			"\nThe audit passed: the money in 30 records adds up, but the decisions of 30 records were not replayed.\n")
+	}
+}
+
+func TestStatementShowsAnOpenPosition(t *testing.T) {
+	a := holder(t)
+	a.Price = agenttest.At("86")
+	a.Tick(1)
+	expectAudit(t, a.Dir, exitGood,
+		": test, paper, ETH/USD; capital 1,000 USD, buys of up to 1 ETH; "+
+			"loss limits of 30 USD a day and 150 USD in total…; stop-loss 20 %; no rules; bundled specs\n"+
+			"result    0 USD realized…\nfees      0.10 USD, including gas\nburned    0 USD\nworst day no realized loss\n"+
+			"position  1 ETH that cost 100.10 USD; -14.10 USD unrealized at the last recorded price, 86 USD (…)\n"+
+			"The audit passed: the money in … records adds up, and every decision replays.\n")
+	_, out, _ := command(t, "replay", a.Dir, "--json")
+	for _, want := range []string{`"unrealized":"-14.1"`, `"warnings":[]`, `"not_replayed":0`, `"stop_loss_bps":2000`} {
+		if !strings.Contains(out, want) {
+			t.Errorf("want %s, got %s", want, out)
+		}
+	}
+}
+
+func TestStatementShowsLimitsThatWereLiftedForOneTrade(t *testing.T) {
+	a := holder(t, "risk: {maxLossPerDay: '1000', maxTotalLoss: '1000'}")
+	a.Price = agenttest.At("60")
+	a.Until("the exit", 10, a.Flat)
+	lifted := a.Spec
+	a.Spec += "risk: {maxLossPerDay: '30', maxTotalLoss: '150'}\n"
+	a.Restart()
+	const worst = "worst day 40.16 USD lost in the 24 hours up to …, against a limit of 1,000 USD\n"
+	expectAudit(t, a.Dir, exitGood, "limits of 1,000 USD a day…\nterms …limits of 30 USD a day", worst, "The audit passed: ")
+	a.Spec = lifted
+	a.Restart()
+	expectAudit(t, a.Dir, exitGood, "\nlooser    than before, from record …: daily loss limit, total loss limit\n",
+		"The audit passed with a warning: the terms became looser. The money")
+}
+
+func TestStatementWarnsOfABrokenLimit(t *testing.T) {
+	a := holder(t)
+	a.Price = agenttest.At("60")
+	a.Until("the exit", 10, a.Flat)
+	expectAudit(t, a.Dir, exitGood, "\nexceeded  record …: a loss of 40.16 USD exceeds risk.maxLossPerDay of 30 USD",
+		"The audit passed with a warning: a loss exceeded its limit.")
+}
+
+func TestStatementListsAWriteOffThatHidesALoss(t *testing.T) {
+	a := holder(t)
+	a.Price = agenttest.At("86")
+	a.Tick(1)
+	a.Crash()
+	a.Clock.Advance(time.Hour)
+	writeOff := &core.Command{WriteOff: core.Fill{Qty: fixed.One, Price: 100 * fixed.One}}
+	after := core.ApplyCommand(*a.State(), writeOff)
+	appendForged(a, ledger.KindCommand, withBooks(a, writeOff, after.Books()))
+	const stated = ": the owner wrote off 1 ETH at 100 USD; the recorded price before was 86 USD (2023-11-14 22:13 UTC), "
+	expectAudit(t, a.Dir, exitGood, stated+"and no price was recorded after it\n")
+	a.Price = agenttest.At("85")
+	a.Start()
+	a.Tick(1)
+	expectAudit(t, a.Dir, exitGood, stated+"and the next was 85 USD (2023-11-14 23:13 UTC)\n",
+		"The audit passed with a warning: the result includes amounts that the owner has stated.")
+}
+
+func TestReplayJudgesAClaimOfAnotherVersion(t *testing.T) {
+	for _, c := range []struct {
+		version, gain, code int
+		want                string
+	}{
+		{23, 0, exitGood, "warning: the logic version decreases. …, but the decisions of 2 records were not replayed.\n"},
+		{22, 0, exitGood, "decreases; some records have a logic version that was never released."},
+		{22, 500, exitWrong, "fails the audit: books.cash: expected 899.9, found 1399.9"},
+		{18, 500, exitUnsaid, "The audit is incomplete: some records have logic version 18,"},
+		{core.LogicVersion + 1, 500, exitUnsaid, "fees      0.10 USD, including gas (only in records 0 to "},
+	} {
+		a := holder(t)
+		a.Crash()
+		boot := *a.Loop.Status().Boot
+		boot.LogicVersion = c.version
+		books := a.State().Books()
+		appendForged(a, ledger.KindBoot, withBooks(a, boot, books))
+		books.Cash += fixed.Value(c.gain) * fixed.One
+		appendForged(a, ledger.KindCommand, withBooks(a, core.Command{Halt: "x"}, books))
+		expectAudit(t, a.Dir, c.code, c.want)
+	}
+}
+
+func TestReplayRefusesAMemberThatItWouldIgnore(t *testing.T) {
+	for _, kind := range []ledger.Kind{ledger.KindBoot, ledger.KindCommand, ledger.KindShutdown} {
+		a := holder(t)
+		a.Crash()
+		body := `{"realized":"500"}`
+		if kind == ledger.KindBoot {
+			body = `{"realized":"500",` + string(withBooks(a, a.Loop.Status().Boot, a.State().Books())[1:])
+		}
+		appendForged(a, kind, []byte(body))
+		expectAudit(t, a.Dir, exitWrong, `unknown field "realized"`)
+	}
+}
+
+func TestStatementListsTheRuleFilesOfEachPeriod(t *testing.T) {
+	first := twoLosses()
+	edited := "# Größe <&>\r\n" + first + "\n\n"
+	a := agenttest.New(t, inlineRule(twoLosses("24h", "1h")))
+	for _, text := range []string{"", first, first, edited, ""} {
+		a.Machine.SpecsDir = t.TempDir()
+		if text != "" {
+			a.Must(os.WriteFile(filepath.Join(a.Machine.SpecsDir, "mine.tau"), []byte(text), 0o600))
+		}
+		a.Start()
+		a.Stop()
+	}
+	expectAudit(t, a.Dir, exitGood, fmt.Sprintf(`terms     records 0 to 2, …; rules inline; bundled specs
+terms     records 3 to 8, …; rules inline, mine.tau; bundled specs
+          %x  mine.tau
+terms     records 9 to 11, …; rules inline, mine.tau; bundled specs
+          %x  mine.tau
+looser    than before, from record 9: rules
+terms     records 12 to 14, …; rules inline; bundled specs
+looser    than before, from record 12: rules
+`, sha256.Sum256([]byte(first)), sha256.Sum256([]byte(edited))))
+}
+
+func TestStatementNamesASpecThatIsNotBundled(t *testing.T) {
+	a := holder(t)
+	all := a.Loop.Status().Boot.Specs
+	all[1].Text += "# edited\n"
+	digest := fmt.Sprintf("%x", sha256.Sum256([]byte(all[1].Text)))
+	all[1].Digest = "sha256:" + digest
+	a.Specs = &all
+	a.Restart()
+	expectAudit(t, a.Dir, exitGood,
+		"; custom specs 02_freshness_witness.tau\n          "+digest+"  02_freshness_witness.tau\nlooser …: specs\n",
+		"the terms became looser; the agent ran specs that are not the bundled ones.")
+}
