@@ -11,8 +11,31 @@ import (
 // identifies the mode and market that the pod runs.
 const AnnotationLedger = "taudaemon.io/ledger"
 
-// LedgerFolder returns the name of the ledger's folder, such as paper-ETH-USD.
-func LedgerFolder(td *v1alpha1.TauDaemon) string { return agentspec.IdentityOf(td).Folder() }
+// LedgerFolder returns the name of the ledger's folder, such as paper-ETH-USD. A Paper agent whose prices
+// are not of the kind that it began with has another folder, such as paper-real-ETH-USD. The first kind
+// keeps the plain name, so that an upgrade moves no ledger.
+func LedgerFolder(td *v1alpha1.TauDaemon) string {
+	id := agentspec.IdentityOf(td)
+	prices := agentspec.PricesOf(&td.Spec)
+	if first := td.Status.FirstPrices; id.Mode == agentspec.Paper && first != "" && first != prices {
+		id.Mode += "-" + string(prices)
+	}
+	return id.Folder()
+}
+
+// PricesIn returns the kind of prices of the ledger in a folder, or "" for a Live one. first is
+// status.firstPrices.
+func PricesIn(folder string, first v1alpha1.PriceKind) v1alpha1.PriceKind {
+	if ModeOf(folder) == v1alpha1.ModeLive {
+		return ""
+	}
+	for _, kind := range []v1alpha1.PriceKind{v1alpha1.PricesSimulated, v1alpha1.PricesReal} {
+		if strings.HasPrefix(folder, agentspec.Paper+"-"+string(kind)) {
+			return kind
+		}
+	}
+	return first
+}
 
 // LiveFolder returns the LedgerFolder of an agent that trades a market with real money.
 func LiveFolder(market v1alpha1.Market) string {

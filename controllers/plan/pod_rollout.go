@@ -285,9 +285,9 @@ func decideLedger(o *Observed, p *Plan) {
 	}
 	if !o.nothingRuns() {
 		p.Replicas = 0
-		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("the pod is restarting to apply the new mode or "+
-			"market. Each mode and market has its own ledger, so the agent will now write to the ledger %s",
-			o.Wanted.Template.Ledger)}
+		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("the pod is restarting, because each mode, "+
+			"market and kind of prices has its own ledger. The agent will now write to the ledger %s, and the "+
+			"ledger %s stays on the volume", o.Wanted.Template.Ledger, o.ledger())}
 		return
 	}
 	if o.wouldLoseLedger() {
@@ -363,7 +363,7 @@ func (o *Observed) wouldLoseLedger() bool {
 	return begins && o.Claim != nil && metav1.IsControlledBy(o.Claim, o.TauDaemon)
 }
 
-// changesLedger reports whether the spec requests a mode or market other than the running one.
+// changesLedger reports whether the spec requests a mode, market or kind of prices other than the running one.
 func (o *Observed) changesLedger() bool {
 	return o.Applied != nil && o.Wanted != nil && o.Applied.Ledger != o.Wanted.Template.Ledger
 }

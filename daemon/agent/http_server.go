@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -59,6 +60,7 @@ func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (web
 		options.Name = id.Name
 		options.Mode = id.Mode
 		options.Market = string(id.Market)
+		options.SimulatedPrices = pricesOf(d.Config) == v1alpha1.PricesSimulated
 		options.CommandFlags = d.Config.CommandFlags
 	}
 	server, err := report.Listen(options) //nolint:contextcheck // it keeps serving after ctx is cancelled

@@ -272,6 +272,9 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := d.switchLedgerForPrices(); err != nil {
+		return nil, err
+	}
 	// An older copy of the ledger must halt before its position gets into a report.
 	if _, err := d.resume(d.known.report.Books); err != nil {
 		return nil, err
@@ -336,6 +339,7 @@ func (d *daemon) bootRecord(active settings) core.Boot {
 		PodUID:  d.platform.podUID(),
 		BootID:  d.bootID,
 		Mode:    string(c.Mode),
+		Prices:  string(pricesOf(c)),
 		Market:  c.Venue.Market(),
 		Symbol:  c.Venue.Symbol(),
 		Specs:   active.specs,

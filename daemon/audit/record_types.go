@@ -12,6 +12,7 @@ const (
 
 type bootRecord struct {
 	Name, Mode, Market, Symbol string
+	Prices                     string
 	BootID                     string `json:"boot_id"`
 	Params                     settings
 	Specs                      []struct{ Name, Digest, Text string }

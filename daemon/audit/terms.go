@@ -32,6 +32,8 @@ type Terms struct {
 	Name string `json:"name"`
 	// Mode is paper, live, live-demo or live-testnet. It is paper whenever the fills were simulated.
 	Mode string `json:"mode"`
+	// SimulatedPrices is true if the boot record says that a price source is simulated.
+	SimulatedPrices bool `json:"simulated_prices,omitempty"`
 	// Market is BASE/QUOTE, or empty. Venue names the exchange or the wallet. It is "backtest" for a
 	// backtest, and empty on paper.
 	Market  string `json:"market"`
@@ -72,6 +74,7 @@ func (b *bootRecord) terms() (Terms, error) {
 	s := &b.Params
 	t := Terms{
 		Name:             b.Name,
+		SimulatedPrices:  b.Prices == "simulated",
 		Market:           b.Symbol,
 		Capital:          s.Capital.String(),
 		DrawdownBps:      s.Risk.MaxDrawdownBps,

@@ -39,6 +39,9 @@ type Boot struct {
 	LeaseMS int64 `json:"lease_ms,omitzero"`
 	// Mode is paper or live.
 	Mode string `json:"mode"`
+	// Prices is simulated or real in mode paper, and otherwise empty. A ledger has one kind of prices. A
+	// backtest does not record it, nor did the releases up to 0.5.0.
+	Prices string `json:"prices,omitempty"`
 	// Market identifies where the position is held; empty on paper without spec.market. A ledger
 	// covers one market.
 	Market string `json:"market,omitempty"`

@@ -32,6 +32,8 @@ type Options struct {
 	Mount *httpx.Mount
 	// Name, Mode and Market are copied into Status.
 	Name, Mode, Market string
+	// SimulatedPrices is copied into Status too.
+	SimulatedPrices bool
 	// CommandFlags is copied into Status.
 	CommandFlags string
 	// AgentID is the one value of httpx.AgentHeader that is served.
@@ -66,6 +68,7 @@ type Server struct {
 
 	name, mode, market string
 	commandFlags       string
+	simulated          bool
 
 	state     atomic.Pointer[state]
 	fence     atomic.Pointer[lease.Fence]
@@ -91,7 +94,7 @@ func Listen(o Options) (*Server, error) {
 	mux := http.NewServeMux()
 	s := &Server{
 		mux: mux, listener: l, mount: o.Mount, limit: wedgeLimit(o.Deadline),
-		name: o.Name, mode: o.Mode, market: o.Market, commandFlags: o.CommandFlags,
+		name: o.Name, mode: o.Mode, market: o.Market, commandFlags: o.CommandFlags, simulated: o.SimulatedPrices,
 	}
 	s.metrics = newMetrics(s, &o)
 
@@ -239,6 +242,8 @@ type Status struct {
 	Name   string `json:"name,omitempty"`
 	Mode   string `json:"mode,omitempty"`
 	Market string `json:"market,omitempty"`
+	// SimulatedPrices is true while any price source is simulated.
+	SimulatedPrices bool `json:"simulatedPrices,omitempty"`
 	// CommandFlags is config.Config.CommandFlags, for the dashboard. Other readers have their own flags.
 	CommandFlags string `json:"-"`
 	// Report is the last published report; absent before the first.
@@ -291,6 +296,7 @@ func (s *Server) Status() Status {
 	st := s.state.Load()
 	f := s.loadFence()
 	out := Status{Name: s.name, Mode: s.mode, Market: s.market, CommandFlags: s.commandFlags}
+	out.SimulatedPrices = s.simulated
 	out.NotReady = notReady(st, f, s.loadWaiting(), now, s.limit)
 	if st == nil {
 		out.Recovered = s.recovered.Load()

@@ -12,8 +12,6 @@ spec:
     maxTotalLoss: "4000"    # USD, in total
     maxDrawdownBps: 2000    # stop trading if the agent's money falls 20 % from its peak
     stopLossBps: 500        # sell 5 % below the entry price
-    rules:
-    - {name: pause-after-stop, when: stopped, for: 24h}
     cooldownTicks: 2
   tick: {interval: 500ms, deadline: 2s}
   quarantine: {release: Manual}

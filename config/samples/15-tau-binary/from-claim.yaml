@@ -1,8 +1,6 @@
-# For a cluster without image volumes: the claim "tau" holds the image's files, with the loader and the libraries.
-# The binary runs only the kernel, and the kernel is your own:
-#   kubectl create configmap my-specs --from-file=kernel.tau=my-kernel.tau
-# A Job proves it, and the condition SpecsProven shows the result. Mode Live waits for that proof.
-# With a Secret, as in mode Live, the operator must allow the claim (allowedTauClaims).
+# For a cluster without image volumes, such as Kubernetes 1.34. Fill the claim "tau" first: see claim.yaml.
+# With a Secret, as in mode Live, the operator must allow the claim. For the namespace default, add this to the chart's values:
+#   allowedTauClaims: [default/tau]
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata: {name: from-claim}
@@ -10,6 +8,5 @@ spec:
   engine:
     type: Both
     tau: {claimName: tau}
-    specs: {configMapRef: {name: my-specs}}
   tick: {interval: 5s}
   economics: {tradeQuantity: "10", feeBpsBuy: 5, feeBpsSell: 5}

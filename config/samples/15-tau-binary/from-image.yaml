@@ -1,6 +1,8 @@
 # Your own Tau binary decides, and the embedded engine checks each verdict. Read Tau's licence first: see docs/reference/own-specs.md.
 # The image is any system in which Tau is installed. This project's tests run the sample with a stand-in, not with Tau.
-# With a Secret, as in mode Live, the operator must allow the image (allowedTauImages).
+# Image volumes need Kubernetes 1.35. For 1.34, see claim.yaml.
+# With a Secret, as in mode Live, the operator must allow the image. Add this to the chart's values:
+#   allowedTauImages: [registry.example/tau:695728b9]
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata: {name: from-image}

@@ -93,6 +93,7 @@ func (f *Set) Warnings() (all []string) {
 		names = append(names, found...)
 	}
 	bundled := slices.Collect(maps.Values(specs.Bundled()))
+	var unused []string
 	for _, name := range names {
 		file := filepath.Join(f.dir, name)
 		// A mounted ConfigMap has each file again in a hidden folder.
@@ -102,10 +103,24 @@ func (f *Set) Warnings() (all []string) {
 		text, err := os.ReadFile(file)
 		isRule := path.Dir(name) == "." && agentspec.IsRuleFile(name, string(text))
 		if err != nil || !isRule && !slices.Contains(bundled, string(text)) {
-			all = append(all, fmt.Sprintf("%s is not used: %s", file, f.remedy(path.Base(name))))
+			unused = append(unused, name)
 		}
 	}
-	return append(all, f.misnamed()...)
+	return slices.Concat(all, f.unusedWarnings(unused), f.misnamed())
+}
+
+// unusedWarnings returns a warning for each of a few unused files, which may be mistakes. More files are a
+// collection, as in the original daemon's folder, and get one line.
+func (f *Set) unusedWarnings(names []string) (all []string) {
+	const few = 3
+	if len(names) > few {
+		return []string{fmt.Sprintf("%d .tau files in %s are not used, such as %s: %s",
+			len(names), f.dir, names[0], f.remedy(""))}
+	}
+	for _, name := range names {
+		all = append(all, fmt.Sprintf("%s is not used: %s", filepath.Join(f.dir, name), f.remedy(path.Base(name))))
+	}
+	return all
 }
 
 var declaresOutput = regexp.MustCompile(`(?m)^\w+\s*:.*:=\s*out\s+file`)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -107,8 +109,76 @@ func TestMissionsSampleWinsLosesAndBurnsLong(t *testing.T) {
 			t.Setenv("TAUD_CONFIG", file)
 			t.Chdir(h.dir)
 			h.runUntil("why --tick 52", "tick 52")
+			h.expect("why --tick 37 --specs", 0, "profit        failed", "profit_ok=0")
 			h.expect("why --tick 50", 0, burn)
 			h.expect("trades", 0, "-16.12", " 5.15 ")
 		})
 	}
+}
+
+// The folder is laid out like the original's, with a script for Tau and many older specs.
+func TestOriginalsCompleteFileRunsAndKeepsItsKeysToItself(t *testing.T) {
+	const secret = "hunter2-hunter2"
+	h := host{t, t.TempDir()}
+	mission := readText(t, missionFile)
+	put(t, h.dir, "taud.toml", mission+strings.ReplaceAll(`
+[exchanges.any]
+api_key = "KEY" # KEY
+[thresholds]
+ratio = 0.5
+[solver]
+log = false
+[wallet]
+words = ["KEY"]`, "KEY", secret))
+	put(t, h.dir, "bin/tau", "#!/bin/sh")
+	for _, name := range strings.Fields("a b c d e") {
+		put(t, h.dir, "specs/"+name+".tau", "an older kernel")
+	}
+	t.Setenv("TAUD_CONFIG", "taud.toml")
+	t.Chdir(h.dir)
+	_, out, warnings := command(t, "check")
+	_, converted, _ := command(t, "init", "--from", "taud.toml")
+	printed := out + warnings + converted + h.runUntil("status", "taud, paper, simulated prices: Running")
+	for _, want := range []string{
+		"no effect, so prices and orders are simulated: [exchanges], [thresholds], [solver], [wallet];",
+		"bin/tau is a script", "5 .tau files in", "# In place of [wallet], set spec.venue.uniswapV2",
+	} {
+		if !strings.Contains(printed, want) {
+			t.Errorf("want %q, got\n%s", want, printed)
+		}
+	}
+	stored := readText(t, "data/manifest.toml") + readText(t, "ledger/"+strings.Repeat("0", 20)+".log")
+	if strings.Contains(printed+stored, secret) || strings.Contains(converted, "Live") {
+		t.Errorf("want neither the key nor mode Live, got\n%s%s", printed, readText(t, "data/manifest.toml"))
+	}
+	put(t, h.dir, "kept.toml", readText(t, "data/manifest.toml"))
+	_, kept, _ := command(t, "init", "--from", "kept.toml")
+	if _, settings, ok := strings.Cut(kept, "apiVersion"); !ok || !strings.HasSuffix(converted, settings) {
+		t.Errorf("want the kept copy to have the same settings, got\n%s", kept)
+	}
+	put(t, h.dir, "taud.toml", mission+"[walet]")
+	h.expect("check", 2, "walet: unknown key")
+}
+
+func TestSimulatedAndRealPricesHaveTheirOwnLedgers(t *testing.T) {
+	h := host{t, t.TempDir()}
+	t.Setenv("TAUD_CONFIG", "agent.yaml")
+	t.Chdir(h.dir)
+	simulated := configtest.Manifest(fastSpec, configtest.Eager, "tick: {interval: 50ms, deadline: 10s}")
+	polled := configtest.Manifest(fastSpec, configtest.Eager, "tick: {interval: 50ms, deadline: 10s}",
+		fmt.Sprintf("oracle: {minQuorum: 1, sources: [{name: feed, http: {url: %q, price: $.p}}]}", prices(t)))
+	const firstBoot = "ledger show --limit 1 --json"
+	put(t, h.dir, "agent.yaml", simulated)
+	h.runUntil("status", "test, paper, simulated prices: Running")
+	_, first, _ := command(t, strings.Fields(firstBoot)...)
+
+	put(t, h.dir, "agent.yaml", polled)
+	h.expect("check --manifest-only", 0, "gives test another ledger, and keeps the one of simulated prices in")
+	h.runUntil("status", "test, paper: Running")
+	h.expect(firstBoot, 0, `"prices":"real"`)
+	h.expect("replay data/test/paper/ledger-simulated", 0, ", simulated prices; ")
+
+	put(t, h.dir, "agent.yaml", simulated)
+	h.runUntil("status", "test, paper, simulated prices: ")
+	h.expect(firstBoot, 0, first)
 }

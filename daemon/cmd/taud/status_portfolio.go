@@ -67,7 +67,8 @@ func showPortfolio(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) e
 		p.Linef("%d markets, %s, all stopped. taud run starts them.", len(agents), agents[0].Mode)
 		return errors.Join(p.Err(), notReady)
 	}
-	p.Linef("%d markets, %s", len(agents), agents[0].Mode)
+	simulated := slices.ContainsFunc(summary.Agents, func(row report.Row) bool { return row.SimulatedPrices })
+	p.Linef("%d markets, %s%s", len(agents), agents[0].Mode, pricesNote(simulated))
 	err := summary.Print(out)
 	for i, row := range summary.Agents {
 		if row.Status.Ready() {

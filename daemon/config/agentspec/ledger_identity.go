@@ -2,6 +2,7 @@ package agentspec
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -34,6 +35,15 @@ func IdentityOf(td *v1alpha1.TauDaemon) Identity {
 		id.Mode += "-" + e.Sandbox.Lower()
 	}
 	return id
+}
+
+// PricesOf returns the kind of an agent's prices. Without any source, the agent gets a simulated one.
+func PricesOf(s *v1alpha1.TauDaemonSpec) v1alpha1.PriceKind {
+	isSimulated := func(source v1alpha1.OracleSource) bool { return source.Simulated != nil }
+	if len(s.Oracle.Exchanges)+len(s.Oracle.Sources) == 0 || slices.ContainsFunc(s.Oracle.Sources, isSimulated) {
+		return v1alpha1.PricesSimulated
+	}
+	return v1alpha1.PricesReal
 }
 
 // Folder returns the mode and market as the name of a folder, such as paper-ETH-USD. A market is in

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"math"
 	"math/big"
@@ -65,6 +66,33 @@ type mission struct {
 		MaxPositionTicks int64 `toml:"max_position_ticks"`
 		MaxDrawdownBps   int64 `toml:"max_drawdown_bps"`
 	} `toml:"risk"`
+	// These tables have no effect. They may hold keys, so their values are never printed or recorded.
+	Exchanges  map[string]any `toml:"exchanges,omitempty"`
+	Thresholds map[string]any `toml:"thresholds,omitempty"`
+	Solver     map[string]any `toml:"solver,omitempty"`
+	Wallet     map[string]any `toml:"wallet,omitempty"`
+}
+
+// unusedTable is a table of the original's file that has no effect, and what a manifest has in its place.
+type unusedTable struct{ name, instead string }
+
+// unusedTables returns those of the tables without an effect that the file has.
+func (t *mission) unusedTables() (present []unusedTable) {
+	for _, table := range []struct {
+		values map[string]any
+		unusedTable
+	}{
+		{t.Exchanges, unusedTable{"[exchanges]", "set spec.market, spec.oracle.exchanges and spec.venue.kraken"}},
+		{t.Thresholds, unusedTable{"[thresholds]",
+			"set minProfit, slippageBpsLimit, the fees, gasUnitCost and burnShareBps in spec.economics"}},
+		{t.Solver, unusedTable{"[solver]", "nothing is needed, because taud computes a trade's size exactly"}},
+		{t.Wallet, unusedTable{"[wallet]", "set spec.venue.uniswapV2, whose key is in a Secret"}},
+	} {
+		if table.values != nil {
+			present = append(present, table.unusedTable)
+		}
+	}
+	return present
 }
 
 // missionDefaults are the values of the keys that a file omits.
@@ -121,6 +149,22 @@ func (f *File) parseTOML(text []byte, dir string) error {
 	return f.convert(t, dir)
 }
 
+// withoutUnusedTables returns a valid file in a form that may be copied. If it has tables without an
+// effect, that form has only the other values, and no comments.
+func withoutUnusedTables(text []byte) []byte {
+	t, _ := decodeTOML(text) // The caller reports an invalid file.
+	if len(t.unusedTables()) == 0 {
+		return text
+	}
+	t.Exchanges = nil
+	t.Thresholds = nil
+	t.Solver = nil
+	t.Wallet = nil
+	text, err := toml.Marshal(t)
+	must(err)
+	return text
+}
+
 // decodeTOML reads the mission's file. After a *toml.StrictMissingError, the known keys are set.
 func decodeTOML(text []byte) (*mission, error) {
 	var t mission
@@ -148,6 +192,14 @@ func (f *File) convert(t *mission, dir string) error {
 	if t.Paths.KernelInputs != "" || t.Paths.KernelOutputs != "" {
 		f.warnings = append(f.warnings,
 			"paths.kernel_inputs and paths.kernel_outputs have no effect: taud keeps the kernel's streams itself")
+	}
+	if tables := t.unusedTables(); len(tables) > 0 {
+		var names []string
+		for _, table := range tables {
+			names = append(names, table.name)
+		}
+		f.warnings = append(f.warnings, "these tables have no effect, so prices and orders are simulated: "+
+			strings.Join(names, ", ")+"; taud init --from names the fields that take their place")
 	}
 	t.preferBundledSpecs(dir)
 	m := &f.Machine
@@ -199,12 +251,31 @@ func (f *File) chooseEngine(spec map[string]any) {
 		m.TauBin = ""
 		return
 	}
+	// The original's repository has a script at that path, which starts a container.
+	if m.TauBinKey != "" && m.TauRoot == "" && isScript(m.TauBin) {
+		f.warnings = append(f.warnings, fmt.Sprintf(
+			"%s: %s is a script, and not the Tau binary itself, so the embedded engine runs the specs",
+			m.TauBinKey, m.TauBin))
+		m.TauBin = ""
+		return
+	}
 	// The claim name is a placeholder: the CRD requires a claim or an image, but only a cluster
 	// uses it.
 	spec["engine"] = map[string]any{
 		"type": string(v1alpha1.EngineBoth),
 		"tau":  map[string]any{"claimName": "tau", "runs": string(v1alpha1.RunsKernel)},
 	}
+}
+
+func isScript(path string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false // Starting the binary reports this.
+	}
+	defer file.Close()
+	var start [2]byte
+	_, err = io.ReadFull(file, start[:])
+	return err == nil && string(start[:]) == "#!"
 }
 
 // preferBundledSpecs selects the bundled specs if the file names the mission's standard spec paths
@@ -352,6 +423,9 @@ func FromTOML(path string) ([]byte, error) {
 	}
 	for _, warning := range f.warnings {
 		out = fmt.Appendf(out, "# %s\n", strings.ReplaceAll(warning, "\n", " "))
+	}
+	for _, table := range t.unusedTables() {
+		out = fmt.Appendf(out, "# In place of %s, %s\n", table.name, table.instead)
 	}
 	manifest, err := yaml.Marshal(f.object)
 	return append(out, manifest...), err

@@ -20,7 +20,7 @@ import (
 type Portfolio struct {
 	// Agents are in the order of the file. There is at least one.
 	Agents []*File
-	// Text is the file as it was read.
+	// Text is the file as it was read, without those tables of a TOML file that may hold keys.
 	Text []byte
 }
 
@@ -39,6 +39,7 @@ func ReadPortfolio(path string, m config.Machine) (*Portfolio, error) {
 	a := &Portfolio{Agents: []*File{whole}, Text: text}
 	if filepath.Ext(path) == ".toml" {
 		err = whole.parseTOML(text, dir)
+		a.Text = withoutUnusedTables(text)
 	} else {
 		a.Agents, err = whole.parseYAML(text)
 	}

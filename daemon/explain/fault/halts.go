@@ -20,6 +20,7 @@ const (
 	HaltArchiveUnusable     HaltReason = "ArchiveUnusable"
 	HaltSuperseded          HaltReason = "Superseded"
 	HaltAnotherMarket       HaltReason = "AnotherMarket"
+	HaltOtherPrices         HaltReason = "OtherPrices"
 	HaltAnotherAccount      HaltReason = "AnotherAccount"
 	HaltAnotherSecret       HaltReason = "AnotherSecret"
 	HaltCommandsUnreadable  HaltReason = "CommandsUnreadable"
@@ -102,6 +103,10 @@ var halts = map[HaltReason]Row{
 	HaltAnotherMarket: {
 		Cause:  "its ledger belongs to another market or venue",
 		Remedy: "set the earlier market and venue again, or give the agent another name",
+	},
+	HaltOtherPrices: {
+		Cause:  "simulated and real prices can't share its ledger",
+		Remedy: "give the agent another name, or set the earlier price sources again",
 	},
 	HaltAnotherAccount: {
 		Cause:  "its ledger seems to belong to another exchange account",

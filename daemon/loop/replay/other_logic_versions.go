@@ -34,7 +34,7 @@ func stableBoot(rec *ledger.Record) (*core.Boot, error) {
 		LeaseMS                      int64  `json:"lease_ms"`
 		Torn                         int64
 		Restored                     bool
-		Archive, Sources             string
+		Archive, Sources, Prices     string
 		Specs                        []core.Spec
 	}
 	if err := decode(rec, &b); err != nil {
@@ -52,6 +52,7 @@ func stableBoot(rec *ledger.Record) (*core.Boot, error) {
 		Torn:         b.Torn,
 		Archive:      b.Archive,
 		Sources:      b.Sources,
+		Prices:       b.Prices,
 		Restored:     b.Restored,
 	}
 	copy(boot.Specs[:], b.Specs)

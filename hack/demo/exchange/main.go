@@ -5,7 +5,7 @@
 //	exchange certificate DIR   writes tls.crt and tls.key for the host "exchange"
 //
 // HTTPS_ADDRESS has the certificate in TLS_DIR. It simulates an exchange with Kraken's protocol and
-// one account of play money, and an object store for the ledgers' archive. Every coin always costs
+// one account of play money, and an object store for the ledgers' archive. Every coin costs
 // 100 USD, as /coin/SOURCE reports on both addresses.
 //
 // HTTP_ADDRESS plays recorded closes of the S&P 500. It stays on one day until the demo moves it, so
@@ -16,6 +16,9 @@
 //	POST /next          does the same for the next trading day
 //	POST /fail          makes the sources a and b fail
 //	POST /recover       ends that
+//	POST /fail-source   makes one more source of /coin fail
+//	POST /crash         lowers the price of /coin by a tenth
+//	POST /repair        undoes both
 //	GET  /balance       the ETH in the simulated account
 package main
 
@@ -30,6 +33,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -110,10 +114,11 @@ func serve() error {
 	level := []krakentest.Level{{Price: coinPrice, Qty: 1_000_000 * fixed.One}}
 	exchange.SetBook(level, level)
 
+	var coin coinMarket
 	secure := http.NewServeMux()
 	secure.Handle("/0/", exchange)
 	secure.Handle("/", &archivetest.Store{})
-	secure.HandleFunc("GET /coin/{source}", quoteCoin)
+	secure.HandleFunc("GET /coin/{source}", coin.quote)
 	go func() {
 		server := &http.Server{Addr: os.Getenv("HTTPS_ADDRESS"), Handler: secure, ReadHeaderTimeout: 10 * time.Second}
 		dir := os.Getenv("TLS_DIR")
@@ -121,7 +126,8 @@ func serve() error {
 	}()
 
 	plain := player(recording.Rows)
-	plain.HandleFunc("GET /coin/{source}", quoteCoin)
+	plain.HandleFunc("GET /coin/{source}", coin.quote)
+	coin.addControls(plain)
 	plain.HandleFunc("GET /balance", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintln(w, exchange.Balance("XETH"))
 	})
@@ -129,7 +135,47 @@ func serve() error {
 	return server.ListenAndServe()
 }
 
-func quoteCoin(w http.ResponseWriter, _ *http.Request) { quote(w, coinPrice) }
+// coinMarket holds the faults that a user of the kept demo has caused.
+type coinMarket struct {
+	failed  atomic.Int64 // the number of sources that fail, from a on
+	crashed atomic.Bool
+}
+
+const coinSources = "abc"
+
+func (m *coinMarket) failing() string {
+	return coinSources[:min(int(m.failed.Load()), len(coinSources))]
+}
+
+func (m *coinMarket) price() fixed.Value {
+	if m.crashed.Load() {
+		return coinPrice - coinPrice/10
+	}
+	return coinPrice
+}
+
+func (m *coinMarket) quote(w http.ResponseWriter, r *http.Request) {
+	if strings.Contains(m.failing(), r.PathValue("source")) {
+		http.Error(w, "a simulated outage", http.StatusServiceUnavailable)
+		return
+	}
+	quote(w, m.price())
+}
+
+func (m *coinMarket) addControls(routes *http.ServeMux) {
+	control := func(path string, change func()) {
+		routes.HandleFunc("POST "+path, func(w http.ResponseWriter, _ *http.Request) {
+			change()
+			fmt.Fprintf(w, "The price is %s USD, and %d of %d sources fail.\n", m.price(), len(m.failing()), len(coinSources))
+		})
+	}
+	control("/fail-source", func() { m.failed.Add(1) })
+	control("/crash", func() { m.crashed.Store(true) })
+	control("/repair", func() {
+		m.failed.Store(0)
+		m.crashed.Store(false)
+	})
+}
 
 func quote(w http.ResponseWriter, price fixed.Value) {
 	fmt.Fprintf(w, `{"simulated":true,"price":%s,"time":%d}`, price, time.Now().UnixMilli())

@@ -23,7 +23,8 @@ build_double() {
   go build -ldflags "-s -w" -o $tree/usr/libexec/tau ./$source
   gcc -shared -fPIC -o $tree/usr/lib/tau/libfaketau.so $source/image/library.c
   gcc -o $tree/usr/bin/tau $source/image/launcher.c -L$tree/usr/lib/tau -lfaketau -Wl,-rpath,/usr/lib/tau
-  ldd $tree/usr/bin/tau | grep -o '/[^ ]* (' | tr -d ' (' | xargs cp -L --parents -t $tree
+  cp -L /usr/bin/sh /usr/bin/cp $tree/usr/bin/ # for the Job of sample 15
+  ldd $tree/usr/bin/{tau,sh,cp} | grep -o '/[^ ]* (' | tr -d ' (' | sort -u | xargs cp -L --parents -t $tree
   chmod -R a+rX $tree
   while read -r file; do files+=("$tree/$file=/$file"); done < <(find $tree -type f -printf '%P\n' | sort)
   hack/image/build bin/faketau.tar registry.example/tau:695728b9 "${files[@]}"

@@ -31,7 +31,7 @@ import (
 // stories are the folders of config/samples. Each function does what the reader of a story does,
 // and waits for what the story promises.
 var stories = map[string]func(story, *internet){
-	"01-first-try":                  firstTry,
+	"01-first-try":                  firstTryThenRealPrices,
 	"02-recorded-prices":            firstTry,
 	"03-live-kraken":                liveKraken,
 	"04-live-uniswap":               liveUniswap,
@@ -116,6 +116,29 @@ func firstTry(s story, _ *internet) {
 	})
 	if out, code := taud(s.T, "replay", filepath.Join(ledgers(s.T, s.namespace, td.Name), "paper")); code != 0 {
 		s.Errorf("taud replay: exit %d: %s", code, out)
+	}
+}
+
+// firstTryThenRealPrices replaces the simulated prices with one edit, and then undoes that edit.
+func firstTryThenRealPrices(s story, world *internet) {
+	firstTry(s, world)
+	name := strings.TrimSpace(s.run("kubectl get taudaemons -o jsonpath='{.items[0].metadata.name}'"))
+	runsOn := func(prices v1alpha1.PriceKind) (origin string) {
+		return s.eventually(string(prices)+" prices", func(td v1alpha1.TauDaemon) bool {
+			return isRunning(td) && td.Status.Prices == prices && td.Status.Ledger != nil && td.Status.Ledger.Size > 0
+		}).Status.Ledger.Origin
+	}
+	first := runsOn(v1alpha1.PricesSimulated)
+	s.run("kubectl tau status " + name + " | sed -n 1p | grep 'simulated prices'")
+	patch := "kubectl patch taudaemon " + name + " --type merge --patch "
+	s.run(patch + `'{"spec":{"oracle":{"sources":[{"name":"a","http":{"price":"$.price",` +
+		`"url":"http://feed-a.feeds.svc.cluster.local/price"}}]}}}'`)
+	if runsOn(v1alpha1.PricesReal) == first {
+		s.Errorf("expected a new ledger for real prices, found %s", first)
+	}
+	s.run(patch + `'{"spec":{"oracle":{"sources":null}}}'`)
+	if again := runsOn(v1alpha1.PricesSimulated); again != first {
+		s.Errorf("expected the ledger %s to continue, found %s", first, again)
 	}
 }
 
@@ -279,33 +302,17 @@ func restoreALedger(s story, _ *internet) {
 
 // tauBinary runs the stand-in for the Tau binary, from its image and from a claim with its files.
 func tauBinary(s story, _ *internet) {
-	shell(s.T, "cp", "-a", filepath.Join(root, "bin/faketau-root")+"/.", s.claim("tau"))
-	s.run("kubectl create configmap my-specs --from-file=kernel.tau=../../../specs/kernel/v35_long_hold.tau")
+	s.run("kubectl apply -f claim.yaml")
+	s.run("kubectl wait job copy-tau --for condition=Complete --timeout 5m")
 	s.run("kubectl apply -f from-image.yaml -f from-claim.yaml")
 	s.eventually("both engines running", func(td v1alpha1.TauDaemon) bool {
 		return isRunning(td) && td.Status.Daemon != nil &&
 			strings.HasPrefix(lastReport(s.T, td).Engine, "tau+embedded "+double.Version)
 	})
+	if out := s.run("kubectl tau status from-claim --details"); !strings.Contains(out, double.Version) {
+		s.Errorf("expected the status to name the engine %s, found:\n%s", double.Version, out)
+	}
 	s.run("kubectl delete -f from-image.yaml -f from-claim.yaml --timeout=60s") // they request a whole CPU
-}
-
-// claim creates the story's one PersistentVolumeClaim, and returns its folder on this machine.
-func (s story) claim(name string) string {
-	s.Helper()
-	// All nodes see the cluster's folder.
-	folder := filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), s.namespace)
-	s.Cleanup(func() { shell(s.T, "rm", "-r", folder) })
-	shell(s.T, "mkdir", folder)
-	s.Cleanup(func() { kubectl(s.T, "delete", "pv", s.namespace, "--wait=false") })
-	//nolint:lll // a raw string can't be wrapped
-	apply(s.T, strings.NewReplacer("NAMESPACE", s.namespace, "FOLDER", folder, "CLAIM", name).Replace(`
-{apiVersion: v1, kind: PersistentVolume, metadata: {name: NAMESPACE}, spec: {capacity: {storage: 64Mi}, accessModes: [ReadWriteOnce],
-  claimRef: {namespace: NAMESPACE, name: CLAIM}, hostPath: {path: FOLDER, type: Directory}}}
----
-{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: CLAIM, namespace: NAMESPACE}, spec: {accessModes: [ReadWriteOnce],
-  storageClassName: "", resources: {requests: {storage: 64Mi}}}}
-`))
-	return folder
 }
 
 // runsIn returns whether an agent may trade in that mode.

@@ -38,6 +38,16 @@ func (a *checkFlags) printEdits(p *terminal.Printer, warnings io.Writer, setups 
 		if head.Boot == nil {
 			continue
 		}
+		if was := agent.OtherPrices(c, head.Boot); was != "" {
+			line := fmt.Sprintf("gives %s another ledger, and keeps the one of %s prices in %s",
+				c.Name, was, agent.KeptLedger(c, was))
+			if c.Ledger.Archive != "" {
+				line = fmt.Sprintf("halts %s, whose archive has %s prices; give the agent another name", c.Name, was)
+				failure = errEditHeld
+			}
+			printTopics(p, underTopic("this edit", []string{line}))
+			continue
+		}
 		lines := slices.Concat(positionLines(s, head, time.Now()), rescaledTimes(c, head.Boot))
 		printTopics(p, underTopic("this edit", lines))
 		if len(lines) > 0 && head.State.Position.Qty > 0 && changesAccount(c, head.Boot) {

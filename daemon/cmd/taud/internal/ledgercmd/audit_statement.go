@@ -75,6 +75,9 @@ func describeTerms(t *audit.Terms) string {
 	if t.Venue != "" {
 		agent += " (" + t.Venue + ")"
 	}
+	if t.SimulatedPrices {
+		agent += ", simulated prices"
+	}
 	size := u.Quantity(t.TradeQty)
 	if t.TradeShareBps > 0 {
 		size = percent(t.TradeShareBps) + " of the cash"

@@ -1,0 +1,42 @@
+package agent_test
+
+import (
+	"testing"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+func TestOnlyAnEditChangesTheKindOfPrices(t *testing.T) {
+	const (
+		simulated = "{name: a, simulated: {}}"
+		polled    = "{name: b, http: {url: 'http://127.0.0.1:1/', price: $.p}}"
+		recorded  = "{name: c, replay: {series: sp500-daily}}"
+	)
+	for _, c := range []struct {
+		last    core.Boot
+		sources string
+		want    v1alpha1.PriceKind
+	}{
+		{core.Boot{Prices: "simulated"}, simulated + ", " + polled, ""},
+		{core.Boot{Prices: "simulated"}, polled, "simulated"},
+		{core.Boot{Prices: "real"}, polled + ", " + simulated, "real"},
+		{core.Boot{Prices: "real"}, recorded, ""},
+		{core.Boot{}, polled, ""},
+		{core.Boot{LogicVersion: 19}, polled, ""},
+		{core.Boot{LogicVersion: 23}, simulated, ""},
+		{core.Boot{LogicVersion: 23}, recorded, ""},
+		{core.Boot{LogicVersion: 23}, polled, "simulated"},
+		{core.Boot{LogicVersion: 23, Sources: "digest"}, polled, ""},
+		{core.Boot{LogicVersion: 23, Sources: "digest"}, simulated, "real"},
+	} {
+		cfg := configtest.New(t, config.Machine{}, "oracle: {minQuorum: null, sources: ["+c.sources+"]}")
+		if got := agent.OtherPrices(cfg, &c.last); got != c.want {
+			t.Errorf("version %d with the prices %q, and now %s: want %q, got %q",
+				c.last.LogicVersion, c.last.Prices, c.sources, c.want, got)
+		}
+	}
+}
