@@ -36,10 +36,7 @@ func (a *Auditor) tick(rec *ledger.Record, t *tickRecord) (*books, error) {
 	if err := a.bookShortfall(t.Facts.Rounding); err != nil {
 		return nil, err
 	}
-	if held := a.own.Position.Qty; t.Position.compare(held) != 0 {
-		return nil, fmt.Errorf("position: expected %s, found %s", held, t.Position)
-	}
-	if err := cmp.Or(t.checkPrice(), a.checkStop(t)); err != nil {
+	if err := cmp.Or(a.checkPosition(t.Position), t.checkPrice(), a.checkStop(t)); err != nil {
 		return nil, err
 	}
 	// The daemon sizes a buy before it books the tick's correction of a manually resolved order, so
@@ -62,6 +59,18 @@ func (a *Auditor) tick(rec *ledger.Record, t *tickRecord) (*books, error) {
 		a.stated = *t.Books
 	}
 	return t.Books, a.checkStopRests(t)
+}
+
+func (a *Auditor) shutdown(_ *ledger.Record, s *shutdownRecord) (*books, error) {
+	return s.Books, a.checkPosition(s.Position)
+}
+
+// checkPosition checks the member "position", from which other tools read what the agent holds.
+func (a *Auditor) checkPosition(found number) error {
+	if held := a.own.Position.Qty; found.compare(held) != 0 {
+		return fmt.Errorf("position: expected %s, found %s", held, found)
+	}
+	return nil
 }
 
 // shrinkRemainder lowers the remainder to the one that a tick states, but not below the account's
@@ -107,6 +116,9 @@ func (a *Auditor) repriceFallback(price number) {
 func (a *Auditor) command(rec *ledger.Record, c *commandRecord) (*books, error) {
 	held := a.own.Position
 	missing := c.WriteOff
+	if !missing.Qty.isZero() { // A reader sees it even if it is not booked.
+		a.noteStatement(rec, WriteOff, "", missing)
+	}
 	switch {
 	case c.Opening != nil:
 		a.noteStatement(rec, OpeningBalances, "")
@@ -129,7 +141,6 @@ func (a *Auditor) command(rec *ledger.Record, c *commandRecord) (*books, error) 
 	case !missing.fees().isZero() || missing.hasNegativeAmount():
 		return nil, fmt.Errorf("write_off: expected no fee and no negative amount, found %+v", missing)
 	default:
-		a.noteStatement(rec, WriteOff, "", missing)
 		if missing.Px.below(held.floor()) {
 			a.trade.fail(writtenOff, "%s coins were written off at %s, below the floor of %s",
 				missing.Qty, missing.Px, held.floor())
@@ -158,7 +169,9 @@ func (a *Auditor) outcome(rec *ledger.Record, out *outcomeRecord) (*books, error
 	if err := a.bookOutcome(o, out); err != nil {
 		return nil, err
 	}
-	if out.Resolution != nil {
+	if out.Resolution == nil {
+		a.noteUnusualFills(rec, o, out.Fills)
+	} else {
 		a.noteStatement(rec, ManualResolution, o.Side, out.Fills...)
 		if a.resolved == nil {
 			a.resolved = map[string]*order{}

@@ -103,6 +103,10 @@ func (a *Auditor) submit(rec *ledger.Record, o *order, prices reading) (err erro
 		return nil
 	case a.own.Open != nil:
 		return fmt.Errorf("act: expected none while order %s is open, found a %s", a.own.Open.ID, o.Side)
+	case !o.Qty.positive():
+		return fmt.Errorf("act.qty: expected a quantity above 0, found %s", o.Qty)
+	case o.Side != sell && !o.Trigger.isZero():
+		return fmt.Errorf("act.trigger: expected one only for a sell, found %s", o.Trigger)
 	case o.Side == burn:
 		share := a.own.TradePnL.mul(bps(a.settings.BurnShareBps))
 		err = atMost("act.qty", o.Qty, "the burn's share of the trade's profit", share)
@@ -112,6 +116,7 @@ func (a *Auditor) submit(rec *ledger.Record, o *order, prices reading) (err erro
 		return fmt.Errorf("act.side: expected buy, sell or burn, found %.20q", o.Side)
 	}
 	o.ID = o.idIn(rec, a.version)
+	o.recorded = new(a.price)
 	a.own.Open = o
 	a.report.Orders++
 	return err
@@ -123,6 +128,8 @@ func (a *Auditor) adoptSell(o *order) error {
 	switch held := a.own.Position.Qty; {
 	case a.own.Open != nil:
 		return fmt.Errorf("adopt: expected none while order %s is open, found %s", a.own.Open.ID, o.ID)
+	case !o.Qty.positive():
+		return fmt.Errorf("adopt.qty: expected a quantity above 0, found %s", o.Qty)
 	case o.Side == sell && o.ManualSale.Qty.positive():
 		return a.adoptManualSale(o)
 	case o.Side == sell && o.isPartialExit() && o.Qty.below(held): // its signal may be lost too

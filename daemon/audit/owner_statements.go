@@ -1,6 +1,11 @@
 package audit
 
-import "github.com/taudaemon/taudaemon/daemon/ledger"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+)
 
 // This file lists the amounts that come from the owner, beside the prices that the ledger records. They
 // don't fail the audit, because coins that went missing are honestly written off at an earlier price.
@@ -16,17 +21,20 @@ const (
 	ManualResolution StatementKind = "manual-resolution"
 	// ManualSale books a sale that the owner made at the venue. No price band limits it.
 	ManualSale StatementKind = "manual-sale"
+	// UnusualFill is a fill that the venue is said to have reported, but that is more than 2 % better than
+	// every recorded price. It would hide a loss as well as a write-off does.
+	UnusualFill StatementKind = "unusual-fill"
 	// OpeningBalances replace all the books, as after a lost ledger.
 	OpeningBalances StatementKind = "opening-balances"
 )
 
-// Statement is a change of the books that no decision of the agent has led to.
+// Statement is a change of the books that rests on the owner's word.
 type Statement struct {
 	// Seq is the record's sequence number, and MS its Unix time.
 	Seq  uint64        `json:"seq"`
 	MS   int64         `json:"ms"`
 	Kind StatementKind `json:"kind"`
-	// Side is that of a manually resolved order.
+	// Side is that of a manually resolved order, or of an unusual fill.
 	Side string `json:"side,omitempty"`
 	// Qty and Price are the coins that the record books, and their average price. They are empty if it books none.
 	Qty   string `json:"qty,omitempty"`
@@ -64,9 +72,32 @@ func (a *Auditor) noteStatement(rec *ledger.Record, kind StatementKind, side str
 	a.report.Statements = append(a.report.Statements, s)
 }
 
-// notePrice remembers the price of a record, unless it is 0.
+// unusualFillBps is how much better than the recorded prices a fill may be without being listed.
+const unusualFillBps = 200
+
+// noteUnusualFills lists the fills of the order o if one is far better than the prices at its submission.
+func (a *Auditor) noteUnusualFills(rec *ledger.Record, o *order, fills []fill) {
+	prices := cmp.Or(o.recorded, &a.price).all()
+	if o.Trigger.positive() { // A stop fills long after it was placed.
+		prices = []number{o.Trigger}
+	}
+	if len(prices) == 0 || o.ManualSale.Qty.positive() {
+		return
+	}
+	isUnusual := func(f fill) bool {
+		if o.Side == buy {
+			return f.Px.below(prices[0].lessBps(unusualFillBps))
+		}
+		return f.Px.above(prices[len(prices)-1].plusBps(unusualFillBps))
+	}
+	if slices.ContainsFunc(fills, isUnusual) {
+		a.noteStatement(rec, UnusualFill, o.Side, fills...)
+	}
+}
+
+// notePrice remembers the prices of a record, if it has any.
 func (a *Auditor) notePrice(rec *ledger.Record, used number, quotes reading) {
-	if !used.positive() {
+	if !used.positive() && !slices.ContainsFunc(quotes.Quotes, quote.hasPrice) {
 		return
 	}
 	a.price = recordedPrice{used, quotes, rec.UnixMilli}
@@ -78,15 +109,43 @@ func (a *Auditor) notePrice(rec *ledger.Record, used number, quotes reading) {
 // awaitsPrice reports whether a statement lacks the price after it.
 func (a *Auditor) awaitsPrice() bool { return a.priced < len(a.report.Statements) }
 
-// lastPrice returns the last recorded price, or nil. It is never above that record's own quotes, which
-// a record that is not replayed could otherwise contradict.
+func (q quote) hasPrice() bool { return q.Err == "" && q.Px.positive() }
+
+// quoted returns the sources' prices in ascending order, whatever their age.
+func (p *recordedPrice) quoted() (prices []number) {
+	for _, q := range p.quotes.Quotes {
+		if q.hasPrice() {
+			prices = append(prices, q.Px)
+		}
+	}
+	slices.SortFunc(prices, number.compare)
+	return prices
+}
+
+// all returns the sources' prices and the venue's bid in ascending order, or else the price that was used.
+func (p *recordedPrice) all() []number {
+	prices := p.quoted()
+	if bid := p.quotes.Bid; bid.positive() {
+		prices = append(prices, bid)
+	}
+	if len(prices) == 0 && p.used.positive() {
+		return []number{p.used}
+	}
+	slices.SortFunc(prices, number.compare)
+	return prices
+}
+
+// lastPrice returns the last recorded price, or nil. It is never above the median of that record's own
+// quotes, which a record that is not replayed could otherwise contradict.
 func (a *Auditor) lastPrice() *Price {
 	price := a.price.used
+	if quoted := a.price.quoted(); len(quoted) > 0 {
+		if median := quoted[len(quoted)/2]; !price.positive() || median.below(price) {
+			price = median
+		}
+	}
 	if !price.positive() {
 		return nil
-	}
-	if market := a.settings.market(a.price.quotes); market.positive() {
-		price = lower(price, market)
 	}
 	return &Price{Price: price.String(), MS: a.price.ms}
 }

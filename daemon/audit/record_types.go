@@ -67,6 +67,7 @@ type books struct {
 	TradePnL              number `json:"trade_pnl"`
 	RealizedPnL           number `json:"realized_pnl"`
 	Precision             precision
+	Halted                string
 	Losses                []loss
 	Open, Fallback        *order
 	Policy                struct {
@@ -119,6 +120,8 @@ type order struct {
 	Forced                         bool
 	Reserve                        reserve
 	Booked                         totals
+	// recorded are the prices when the order was submitted. The audit adds them.
+	recorded *recordedPrice
 }
 
 // totals are the sums of an order's fills.
@@ -210,6 +213,11 @@ type outcomeRecord struct {
 	VenueMS          int64 `json:"venue_ms"`
 	Resolution       *struct{}
 	Books            *books
+}
+
+type shutdownRecord struct {
+	Position number
+	Books    *books
 }
 
 type commandRecord struct {

@@ -59,6 +59,9 @@ type Position struct {
 	// position's value at that price less its cost, or empty.
 	LastPrice  *Price `json:"last_price"`
 	Unrealized string `json:"unrealized,omitempty"`
+	// Unguarded is true if the position is kept although that price is at or below its stop price, or
+	// although the agent is halted and so records no prices.
+	Unguarded bool `json:"unguarded,omitempty"`
 }
 
 // Period is a time of MS milliseconds that ends at the record Seq.
@@ -89,8 +92,11 @@ func (a *Auditor) Report() Report {
 	r.Burned = a.own.Burned.String()
 	if held := a.own.Position; held.Qty.positive() {
 		r.Position = &Position{Qty: held.Qty.String(), Cost: held.Cost.String(), LastPrice: a.lastPrice()}
+		r.Position.Unguarded = a.stated.Halted != ""
 		if last := r.Position.LastPrice; last != nil {
-			r.Position.Unrealized = held.Qty.mul(decimal(last.Price)).sub(held.Cost).down().String()
+			price := decimal(last.Price)
+			r.Position.Unrealized = held.Qty.mul(price).sub(held.Cost).down().String()
+			r.Position.Unguarded = r.Position.Unguarded || !price.above(a.riskStop())
 		}
 	}
 	if o := a.own.Open; o != nil && o.Trigger.isZero() {

@@ -28,6 +28,8 @@ func TestLooserTermsAreNamed(t *testing.T) {
 		"risk: {stopLossBps: null}":                            "stop-loss",
 		"risk: {trailingStopBps: null}":                        "trailing stop",
 		"risk: {trailingStartBps: 600}":                        "trailing stop",
+		"economics: {slippageBpsLimit: 21}":                    "slippage",
+		"risk: {emergencySlippageBps: 201}":                    "slippage",
 		"risk: {exchangeStop: false}":                          "exchange stop",
 	} {
 		a := agenttest.New(t, spec, tight)
@@ -92,6 +94,10 @@ func TestRecordWithTwoReadingsFailsTheAudit(t *testing.T) {
 		{`"loss_bps":300`, `"loss_bps":-1`, "distances of at least 0"},
 		{`"specs":\[`, `"specs":[{},`, "specs: expected 9, found 10"},
 		{`"text":"`, `"text":" `, "specs[0].digest"},
+		{`"side":"sell","qty":"4"`, `"side":"sell","qty":"-4"`, "act.qty: expected a quantity above 0"},
+		{`"act":\{"side":"buy"`, `$0,"trigger":"1"`, "act.trigger: expected one only for a sell"},
+		{`"position":"0"`, `"position":"5"`, "position: expected 0, found 5"},
+		{`"mode":"paper"`, `$0,"symbol":"A/B; no rules"`, "symbol: expected a market"},
 		{`"cash":"599.6"`, `"cash":"600"`, "books.cash"},
 		{`"trade_qty":"4"`, `"trade_qty":"3"`, "at most tradeQuantity"},
 		{`"exit":"StopLoss",`, ``, "because the stop is at 97"},
@@ -131,9 +137,32 @@ func TestPositionIsNeverValuedAboveItsQuotes(t *testing.T) {
 	a.Until("a position", 10, a.Holding)
 	a.Price = agenttest.At("98")
 	a.Tick(1)
-	records := edited(t, a.Records(), `"fresh":\{"ok":true(,"median":"98".*?)"price":"98"`,
-		`"fresh":{"ok":false$1"price":"120"`)
-	if got, err := run(records); err != nil || got.Position.LastPrice.Price != "98" {
-		t.Errorf("expected a price of 98, found %+v, %v", got.Position, err)
+	for _, claimed := range []string{"120", "0"} {
+		records := edited(t, a.Records(), `"fresh":\{"ok":true(,"median":"98".*?)"price":"98"`,
+			`"fresh":{"ok":false$1"price":"`+claimed+`"`)
+		if got, err := run(records); err != nil || got.Position.LastPrice.Price != "98" || got.Position.Unguarded {
+			t.Errorf("expected a price of 98, found %+v, %v", got.Position, err)
+		}
+	}
+}
+
+func TestFillFarBetterThanTheQuotesIsListed(t *testing.T) {
+	records := olderVersion(t)
+	outcome := slices.IndexFunc(records, func(r *ledger.Record) bool { return r.Kind == ledger.KindOutcome })
+	for quote, want := range map[string]int{"102": 0, "102.1": 1} {
+		// The sources of the buy's tick claim this price, and the buy fills at 100.
+		got, err := run(edited(t, records[:outcome+1], `"px":"100"(,"pub".*?)"px":"100"(.*?)"px":"100"(.*"act")`,
+			`"px":"`+quote+`"$1"px":"`+quote+`"$2"px":"`+quote+`"$3`))
+		if err != nil || len(got.Statements) != want {
+			t.Errorf("at %s: expected %d statements, found %+v, %v", quote, want, got.Statements, err)
+		}
+	}
+	for quote, want := range map[string]int{"94.2": 0, "94.1": 1} {
+		// The sale fills at 96.
+		records := edited(t, olderVersion(t), `"px":"96"(,"pub".*?)"px":"96"(.*?)"px":"96"(.*?)"price":"96"`,
+			`"px":"`+quote+`"$1"px":"`+quote+`"$2"px":"`+quote+`"$3"price":"`+quote+`"`)
+		if got, err := run(records); err != nil || len(got.Statements) != want {
+			t.Errorf("at %s: expected %d statements, found %+v, %v", quote, want, got.Statements, err)
+		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -51,6 +52,9 @@ type Terms struct {
 	TrailingBps      int64 `json:"trailing_stop_bps,omitzero"`
 	TrailingStartBps int64 `json:"trailing_start_bps,omitzero"`
 	ExchangeStop     bool  `json:"exchange_stop"`
+	// SlippageBps is how far from the market an order may fill, and EmergencyBps the same for a forced sale.
+	SlippageBps  int64 `json:"slippage_bps"`
+	EmergencyBps int64 `json:"emergency_slippage_bps"`
 	// Rules lists the rule files and the rules of the manifest. It is never nil.
 	Rules []Digest `json:"rules"`
 	// CustomSpecs lists those of the nine specs that differ from the bundled ones.
@@ -69,6 +73,8 @@ func digestOf(name, text string) Digest {
 	return Digest{Name: name, SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(text)))}
 }
 
+var marketName = regexp.MustCompile(`^([A-Z0-9.]+/[A-Z0-9.]+)?$`)
+
 // terms returns the terms of a boot record, as the audit applies them.
 func (b *bootRecord) terms() (Terms, error) {
 	s := &b.Params
@@ -82,6 +88,8 @@ func (b *bootRecord) terms() (Terms, error) {
 		TrailingBps:      s.Risk.Stops.TrailingBps,
 		TrailingStartBps: s.Risk.TrailingStartBps,
 		ExchangeStop:     s.StopStepBps > 0,
+		SlippageBps:      s.Costs.SlippageBps,
+		EmergencyBps:     s.EmergencyBps,
 		Rules:            []Digest{},
 	}
 	t.Mode, t.Venue = b.modeAndVenue()
@@ -101,6 +109,9 @@ func (b *bootRecord) terms() (Terms, error) {
 	}
 	if least := min(t.DrawdownBps, t.StopLossBps, t.TrailingBps, t.TrailingStartBps); least < 0 {
 		return t, fmt.Errorf("params.risk: expected distances of at least 0, found %d", least)
+	}
+	if !marketName.MatchString(t.Market) { // A statement prints its currencies with every amount.
+		return t, fmt.Errorf("symbol: expected a market such as ETH/USD, found %.40q", t.Market)
 	}
 	var err error
 	t.CustomSpecs, err = b.customSpecs()
@@ -185,6 +196,7 @@ func (t *Terms) looserThan(before *Terms) (names []string) {
 		{"stop-loss", isWidened(before.StopLossBps, t.StopLossBps)},
 		{"trailing stop", isWidened(before.TrailingBps, t.TrailingBps) || startsLater},
 		{"exchange stop", before.ExchangeStop && !t.ExchangeStop},
+		{"slippage", t.SlippageBps > before.SlippageBps || t.EmergencyBps > before.EmergencyBps},
 		{"rules", !containsAll(t.Rules, before.Rules)},
 		{"specs", !containsAll(before.CustomSpecs, t.CustomSpecs)},
 	} {

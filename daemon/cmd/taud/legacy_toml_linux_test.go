@@ -164,8 +164,8 @@ func TestSimulatedAndRealPricesHaveTheirOwnLedgers(t *testing.T) {
 	h := host{t, t.TempDir()}
 	t.Setenv("TAUD_CONFIG", "agent.yaml")
 	t.Chdir(h.dir)
-	simulated := configtest.Manifest(fastSpec, configtest.Eager, "tick: {interval: 50ms, deadline: 10s}")
-	polled := configtest.Manifest(fastSpec, configtest.Eager, "tick: {interval: 50ms, deadline: 10s}",
+	simulated := configtest.Admitted(fastSpec, configtest.Eager, "tick: {interval: 50ms, deadline: 10s}")
+	polled := configtest.Admitted(fastSpec, configtest.Eager, "tick: {interval: 50ms, deadline: 10s}",
 		fmt.Sprintf("oracle: {minQuorum: 1, sources: [{name: feed, http: {url: %q, price: $.p}}]}", prices(t)))
 	const firstBoot = "ledger show --limit 1 --json"
 	put(t, h.dir, "agent.yaml", simulated)

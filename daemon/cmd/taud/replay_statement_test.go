@@ -75,7 +75,7 @@ func TestStatementShowsAnOpenPosition(t *testing.T) {
 	a.Tick(1)
 	expectAudit(t, a.Dir, exitGood,
 		": test, paper, ETH/USD; capital 1,000 USD, buys of up to 1 ETH; "+
-			"loss limits of 30 USD a day and 150 USD in total…; stop-loss 20 %; no rules; bundled specs\n"+
+			"loss limits of 30 USD a day and 150 USD in total…; stop-loss 20 %; slippage …; no rules; bundled specs\n"+
 			"result    0 USD realized…\nfees      0.10 USD, including gas\nburned    0 USD\nworst day no realized loss\n"+
 			"position  1 ETH that cost 100.10 USD; -14.10 USD unrealized at the last recorded price, 86 USD (…)\n"+
 			"The audit passed: the money in … records adds up, and every decision replays.\n")
@@ -151,11 +151,35 @@ func TestReplayJudgesAClaimOfAnotherVersion(t *testing.T) {
 	}
 }
 
+func TestStatementWarnsOfAPositionThatNothingGuards(t *testing.T) {
+	a := holder(t)
+	a.Crash()
+	halt := &core.Command{Control: "halt", Halt: "for a while"}
+	after := core.ApplyCommand(*a.State(), halt)
+	appendForged(a, ledger.KindCommand, withBooks(a, halt, after.Books()))
+	expectAudit(t, a.Dir, exitGood, "warning: a position is open past its stop price or during a halt.")
+}
+
+func TestOwnersTextCannotForgeALineOrATerm(t *testing.T) {
+	a := holder(t)
+	a.Crash()
+	boot := *a.Loop.Status().Boot
+	boot.LogicVersion = 23
+	boot.Name = "a; no rules"
+	appendForged(a, ledger.KindBoot, withBooks(a, boot, a.State().Books()))
+	expectAudit(t, a.Dir, exitGood, `: "a; no rules", paper`)
+	appendForged(a, ledger.KindCommand, []byte(`{"adopt":{"id":"x","side":"\nThe audit passed","qty":"1"}}`))
+	expectAudit(t, a.Dir, exitWrong, "The audit failed: …The audit passed")
+}
+
 func TestReplayRefusesAMemberThatItWouldIgnore(t *testing.T) {
 	for _, kind := range []ledger.Kind{ledger.KindBoot, ledger.KindCommand, ledger.KindShutdown} {
 		a := holder(t)
 		a.Crash()
 		body := `{"realized":"500"}`
+		if kind == ledger.KindShutdown {
+			body = `{"realized":"500","position":"1"}`
+		}
 		if kind == ledger.KindBoot {
 			body = `{"realized":"500",` + string(withBooks(a, a.Loop.Status().Boot, a.State().Books())[1:])
 		}

@@ -129,7 +129,7 @@ func firstTryThenRealPrices(s story, world *internet) {
 		}).Status.Ledger.Origin
 	}
 	first := runsOn(v1alpha1.PricesSimulated)
-	s.run("kubectl tau status " + name + " | sed -n 1p | grep 'simulated prices'")
+	s.run("../../../bin/kubectl-tau status " + name + " | sed -n 1p | grep 'simulated prices'")
 	patch := "kubectl patch taudaemon " + name + " --type merge --patch "
 	s.run(patch + `'{"spec":{"oracle":{"sources":[{"name":"a","http":{"price":"$.price",` +
 		`"url":"http://feed-a.feeds.svc.cluster.local/price"}}]}}}'`)
@@ -309,7 +309,7 @@ func tauBinary(s story, _ *internet) {
 		return isRunning(td) && td.Status.Daemon != nil &&
 			strings.HasPrefix(lastReport(s.T, td).Engine, "tau+embedded "+double.Version)
 	})
-	if out := s.run("kubectl tau status from-claim --details"); !strings.Contains(out, double.Version) {
+	if out := s.run("../../../bin/kubectl-tau status from-claim --details"); !strings.Contains(out, double.Version) {
 		s.Errorf("expected the status to name the engine %s, found:\n%s", double.Version, out)
 	}
 	s.run("kubectl delete -f from-image.yaml -f from-claim.yaml --timeout=60s") // they request a whole CPU

@@ -3,6 +3,7 @@ package ledgercmd
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -71,9 +72,9 @@ func printPeriod(row func(label, format string, args ...any), t *audit.TermsPeri
 
 func describeTerms(t *audit.Terms) string {
 	u := explain.UnitsOf(t.Market)
-	agent := strings.Join([]string{t.Name, t.Mode, cmp.Or(t.Market, "no named market")}, ", ")
+	agent := strings.Join([]string{quoted(t.Name), t.Mode, cmp.Or(t.Market, "no named market")}, ", ")
 	if t.Venue != "" {
-		agent += " (" + t.Venue + ")"
+		agent += " (" + quoted(t.Venue) + ")"
 	}
 	if t.SimulatedPrices {
 		agent += ", simulated prices"
@@ -90,6 +91,8 @@ func describeTerms(t *audit.Terms) string {
 		limits += ", drawdown limit " + percent(t.DrawdownBps)
 	}
 	clauses := []string{agent, "capital " + u.Money(t.Capital) + ", buys of up to " + size, limits, describeStops(t)}
+	clauses = append(clauses, fmt.Sprintf("slippage %s, or %s in a forced sale",
+		percent(t.SlippageBps), percent(t.EmergencyBps)))
 	if len(t.Rules) > 0 {
 		clauses = append(clauses, "rules "+names(t.Rules))
 	} else {
@@ -118,10 +121,20 @@ func describeStops(t *audit.Terms) string {
 	return text
 }
 
+var plainWord = regexp.MustCompile(`^[\w.-]{1,63}$`)
+
+// quoted returns a text of the owner's choice in a form that can't be taken for other terms.
+func quoted(text string) string {
+	if plainWord.MatchString(text) {
+		return text
+	}
+	return fmt.Sprintf("%.160q", text)
+}
+
 func names(all []audit.Digest) string {
 	var each []string
 	for _, d := range all {
-		each = append(each, d.Name)
+		each = append(each, quoted(d.Name))
 	}
 	return strings.Join(each, ", ")
 }
@@ -164,6 +177,9 @@ func describePosition(u explain.Units, held *audit.Position) string {
 		return "none"
 	}
 	text := fmt.Sprintf("%s that cost %s", u.Quantity(held.Qty), u.Money(held.Cost))
+	if held.Unguarded {
+		text += ", kept past its stop price or during a halt"
+	}
 	if held.LastPrice == nil {
 		return text + "; its value is unknown, because the audited records have no price"
 	}
@@ -181,6 +197,8 @@ func describeStatement(u explain.Units, s *audit.Statement) string {
 		text = "the owner wrote off " + amount
 	case audit.ManualSale:
 		text = "the owner sold " + amount + " manually"
+	case audit.UnusualFill:
+		text = fmt.Sprintf("a %s order is said to have filled %s, far better than the market", s.Side, amount)
 	case audit.ManualResolution:
 		text = fmt.Sprintf("the owner resolved a %s order manually, with %s", s.Side, amount)
 		if s.Qty == "" {

@@ -49,6 +49,7 @@ func verdictOn(r *replay.Result) verdict {
 		{slices.ContainsFunc(m.Periods, isLooser), "the terms became looser"},
 		{slices.ContainsFunc(m.Periods, hasCustomSpecs), "the agent ran specs that are not the bundled ones"},
 		{len(m.Statements) > 0, "the result includes amounts that the owner has stated"},
+		{m.Position != nil && m.Position.Unguarded, "a position is open past its stop price or during a halt"},
 		{r.Pruned > 0, "the balances after the pruned records could not be checked"},
 		{len(m.Downgrades) > 0, "the logic version decreases"},
 		{len(m.UnreleasedVersions) > 0, "some records have a logic version that was never released"},
@@ -101,9 +102,9 @@ func lastLineOf(err error) error {
 	case err == nil, errors.Is(err, context.Canceled):
 		return err
 	case errors.As(err, new(cli.CheckError)):
-		return cli.CheckError{Err: errors.New("The audit failed: " + err.Error() + ".")}
+		return cli.CheckError{Err: errors.New("The audit failed: " + terminal.Line(err.Error()) + ".")}
 	}
-	return errors.New("The audit is incomplete: " + err.Error() + ".")
+	return errors.New("The audit is incomplete: " + terminal.Line(err.Error()) + ".")
 }
 
 // archiveSummary is what --json shows of an archive. Times are in milliseconds.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -51,6 +52,9 @@ func ReplayCommand() *cobra.Command {
 				return replayEdited(c, args[0], &a, asJSON)
 			}
 			r, err := replay.Ledger(args[0], progress(c.ErrOrStderr()))
+			if errors.As(err, new(*audit.Error)) || errors.As(err, new(*replay.DivergedError)) {
+				return lastLineOf(cli.CheckError{Err: err})
+			}
 			if err != nil {
 				return cli.AsCheckFailure(err)
 			}
@@ -82,7 +86,7 @@ func printReplayed(p *terminal.Printer, r *replay.Result, result string) {
 			seq)
 	}
 	for _, f := range r.Followed {
-		checked := "so their money was audited, but their decisions were not replayed"
+		checked := "so their money was audited, but their decisions, specs and rules were not replayed"
 		if slices.Contains(r.Money.UnknownVersions, f.LogicVersion) {
 			checked = "which this taud can neither audit nor replay"
 		}
