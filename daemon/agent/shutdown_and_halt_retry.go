@@ -123,7 +123,8 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	return d.leadership.Release(ctx, last)
 }
 
-// logUnfinished logs the sale and the order that the loop l leaves at the exchange. l may be nil.
+// logUnfinished logs the sale and the order that the loop l leaves at the exchange. l may be nil, and has
+// no executor if it has started during a halt.
 func (d *daemon) logUnfinished(l *loop.Loop) {
 	if l == nil || l.Config.Venue.Live == nil {
 		return
@@ -133,7 +134,7 @@ func (d *daemon) logUnfinished(l *loop.Loop) {
 		logging.Warn(d.log, "the sale of the position is not complete, and continues when the agent runs again",
 			"position", s.Position.Qty.String())
 	}
-	if s.Open != nil && l.Executor.OnChain() {
+	if s.Open != nil && l.Config.Params.Pool {
 		d.log.Info("a transaction is not final yet, and is booked when the agent runs again", "id", s.Open.ID)
 	} else if s.Open != nil {
 		d.log.Info("an order stays open at the exchange. If this agent will not run again, cancel the order there",

@@ -24,7 +24,7 @@ import (
 func TestReplyNamesATargetThatLosesMoney(t *testing.T) {
 	r := newRig(t)
 	r.history.Now = r.Clock.Now
-	const loses = "That target loses money, because the break-even price after fees is 100.20 USD."
+	const loses = "That target loses money, because the price that breaks even after all costs is 100.20 USD."
 	r.signal("waits", `"want": "long", "below": 99.99, "target": 100.1`,
 		"loses money", "pending has the target 100.10 USD")
 	r.signal("buy", `"want": "long", "target": 100.1`,
@@ -151,7 +151,7 @@ func TestRepliesMatchTheVenuesBooksLong(t *testing.T) {
 func drawCalls(t *testing.T, random *rand.Rand) {
 	pick := func(all ...string) string { return all[random.IntN(len(all))] }
 	r := newRig(t, "risk: {stopLossBps: 300, maxDrawdownBps: 9000, cooldownTicks: 0, "+
-		"exchangeStop: "+pick("true", "false")+"}")
+		"exchangeStop: "+pick("true", "false")+"}", "economics: {burnShareBps: 0}")
 	r.Stop()
 	market := r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 	r.Start()

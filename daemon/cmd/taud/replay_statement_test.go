@@ -75,8 +75,10 @@ func TestStatementShowsAnOpenPosition(t *testing.T) {
 	a.Tick(1)
 	expectAudit(t, a.Dir, exitGood,
 		": test, paper, ETH/USD; capital 1,000 USD, buys of up to 1 ETH; "+
-			"loss limits of 30 USD a day and 150 USD in total…; stop-loss 20 %; slippage …; no rules; bundled specs\n"+
-			"result    0 USD realized…\nfees      0.10 USD, including gas\nburned    0 USD\nworst day no realized loss\n"+
+			"loss limits of 30 USD a day and 150 USD in total…; "+
+			"stop-loss 20 %; slippage …; no rules; bundled specs\n"+
+			"result    0 USD realized…\nfees      0.10 USD, including gas\nburned    0 USD\n"+
+			"worst day no realized loss\n"+
 			"position  1 ETH that cost 100.10 USD; -14.10 USD unrealized at the last recorded price, 86 USD (…)\n"+
 			"The audit passed: the money in … records adds up, and every decision replays.\n")
 	_, out, _ := command(t, "replay", a.Dir, "--json")
@@ -95,7 +97,8 @@ func TestStatementShowsLimitsThatWereLiftedForOneTrade(t *testing.T) {
 	a.Spec += "risk: {maxLossPerDay: '30', maxTotalLoss: '150'}\n"
 	a.Restart()
 	const worst = "worst day 40.16 USD lost in the 24 hours up to …, against a limit of 1,000 USD\n"
-	expectAudit(t, a.Dir, exitGood, "limits of 1,000 USD a day…\nterms …limits of 30 USD a day", worst, "The audit passed: ")
+	expectAudit(t, a.Dir, exitGood, "limits of 1,000 USD a day…\nterms …limits of 30 USD a day",
+		worst, "The audit passed: ")
 	a.Spec = lifted
 	a.Restart()
 	expectAudit(t, a.Dir, exitGood, "\nlooser    than before, from record …: daily loss limit, total loss limit\n",
@@ -119,7 +122,8 @@ func TestStatementListsAWriteOffThatHidesALoss(t *testing.T) {
 	writeOff := &core.Command{WriteOff: core.Fill{Qty: fixed.One, Price: 100 * fixed.One}}
 	after := core.ApplyCommand(*a.State(), writeOff)
 	appendForged(a, ledger.KindCommand, withBooks(a, writeOff, after.Books()))
-	const stated = ": the owner wrote off 1 ETH at 100 USD; the recorded price before was 86 USD (2023-11-14 22:13 UTC), "
+	const stated = ": the owner wrote off 1 ETH at 100 USD; " +
+		"the recorded price before was 86 USD (2023-11-14 22:13 UTC), "
 	expectAudit(t, a.Dir, exitGood, stated+"and no price was recorded after it\n")
 	a.Price = agenttest.At("85")
 	a.Start()
@@ -133,7 +137,7 @@ func TestReplayJudgesAClaimOfAnotherVersion(t *testing.T) {
 		version, gain, code int
 		want                string
 	}{
-		{23, 0, exitGood, "warning: the logic version decreases. …, but the decisions of 2 records were not replayed.\n"},
+		{23, 0, exitGood, "warning: the logic version decreases. … decisions of 2 records were not replayed.\n"},
 		{22, 0, exitGood, "decreases; some records have a logic version that was never released."},
 		{22, 500, exitWrong, "fails the audit: books.cash: expected 899.9, found 1399.9"},
 		{18, 500, exitUnsaid, "The audit is incomplete: some records have logic version 18,"},

@@ -166,7 +166,8 @@ func (m *coinMarket) addControls(routes *http.ServeMux) {
 	control := func(path string, change func()) {
 		routes.HandleFunc("POST "+path, func(w http.ResponseWriter, _ *http.Request) {
 			change()
-			fmt.Fprintf(w, "The price is %s USD, and %d of %d sources fail.\n", m.price(), len(m.failing()), len(coinSources))
+			fmt.Fprintf(w, "The price is %s USD, and %d of %d sources fail.\n",
+				m.price(), len(m.failing()), len(coinSources))
 		})
 	}
 	control("/fail-source", func() { m.failed.Add(1) })

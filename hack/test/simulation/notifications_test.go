@@ -3,6 +3,7 @@ package simulation
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -61,6 +62,8 @@ func TestNotificationsLong(t *testing.T) {
 			if f := runWith(t, s, nil, func(w *world) { got = w.owner }).failure; f != nil {
 				t.Errorf("%s\n%s", f, s.command())
 			}
+			// Whether the deaf receiver is announced depends on how long a script lasts.
+			got.events = slices.DeleteFunc(got.events, func(e string) bool { return e == "problem:NotNotifying" })
 			if found := strings.Join(got.events, " "); found != want || got.heartbeats == 0 {
 				t.Errorf("expected %q and heartbeats, found %q and %d\n%s", want, found, got.heartbeats, s.command())
 			}

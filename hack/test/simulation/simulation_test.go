@@ -142,7 +142,8 @@ func TestRegressions(t *testing.T) {
 		"the log blocks": "kraken 5s: hold blocklog",
 		"the clock is set forward while a buy is in flight": "binance 10s: " +
 			"late=order/4s wait=2s clock=30s crash=clean wait=5s",
-		"connections go silent": "binance 5s: hold silence",
+		"a halted holder restarts": "kraken 5s stop: hold wait=10s halt wait=10s crash=clean wait=20s",
+		"connections go silent":    "binance 5s: hold silence",
 		"the clock is corrected during a restart": "binance 5s: " +
 			"hold clock=1h crash=clean noqueries=20s wait=10s clock=0s",
 		"the clock is set back in a rate limit":              "binance 5s: hold limited=read wait=5s clock=-1h",

@@ -72,7 +72,8 @@ func checkURL(url string, periods []audit.TermsPeriod) error {
 		id := agentspec.Identity{Name: t.Name, Mode: t.Mode, Market: v1alpha1.Market(t.Market)}
 		_, wellFormed := agentspec.ParseIdentity(id.Path())
 		if !wellFormed || !strings.HasSuffix(strings.TrimRight(parsed.Path, "/"), "/"+id.Path()) {
-			return cli.CheckError{Err: fmt.Errorf("records %d to %d belong to the agent %q, which this URL does not name",
+			return cli.CheckError{Err: fmt.Errorf(
+				"records %d to %d belong to the agent %q, which this URL does not name",
 				t.First, t.Last, id.Path())}
 		}
 	}

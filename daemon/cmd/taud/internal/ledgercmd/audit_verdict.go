@@ -36,7 +36,8 @@ func verdictOn(r *replay.Result) verdict {
 	m := &r.Money
 	v := verdict{Warnings: []string{}, NotReplayed: r.OtherVersions() + r.Pruned + r.Passed}
 	if len(m.UnknownVersions) > 0 {
-		v.Incomplete = fmt.Sprintf("some records have logic version %d, and this taud can audit only the versions %d to %d",
+		v.Incomplete = fmt.Sprintf(
+			"some records have logic version %d, and this taud can audit only the versions %d to %d",
 			m.UnknownVersions[0], audit.OldestVersion, core.LogicVersion)
 	}
 	hasCustomSpecs := func(p audit.TermsPeriod) bool { return len(p.CustomSpecs) > 0 }

@@ -23,7 +23,8 @@ func TestAuditWarnsOfLateRecords(t *testing.T) {
 		var v verdict
 		v.addArchive(&archive.Audited{Arrivals: delay})
 		var got strings.Builder
-		if err := v.print(terminal.NewPrinter(&got), "one history"); err != nil || !strings.Contains(got.String(), want) {
+		err := v.print(terminal.NewPrinter(&got), "one history")
+		if err != nil || !strings.Contains(got.String(), want) {
 			t.Errorf("%v: expected %q, found %q, %v", delay, want, &got, err)
 		}
 	}
@@ -68,7 +69,8 @@ func TestLedgerMustBelongToItsURL(t *testing.T) {
 		{"btc/live-BTC-USD", audit.Terms{Name: "btc", Mode: "live-demo", Market: "BTC/USD"}, false},
 		{"btc/live-BTC-USD", audit.Terms{Name: "2027/btc", Mode: "live", Market: "BTC/USD"}, false},
 	} {
-		err := checkURL("https://s3.example.com/audit/2027/"+c.path, []audit.TermsPeriod{{Terms: c.first}, {Terms: live}})
+		periods := []audit.TermsPeriod{{Terms: c.first}, {Terms: live}}
+		err := checkURL("https://s3.example.com/audit/2027/"+c.path, periods)
 		if failed := errors.As(err, new(cli.CheckError)); failed == c.fits || c.fits && err != nil {
 			t.Errorf("%+v: found %v", c, err)
 		}
