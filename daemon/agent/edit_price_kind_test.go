@@ -33,7 +33,8 @@ func TestOnlyAnEditChangesTheKindOfPrices(t *testing.T) {
 		{core.Boot{LogicVersion: 23, Sources: "digest"}, polled, ""},
 		{core.Boot{LogicVersion: 23, Sources: "digest"}, simulated, "real"},
 	} {
-		cfg := configtest.New(t, config.Machine{}, "oracle: {minQuorum: null, sources: ["+c.sources+"]}")
+		cfg := configtest.New(t, config.Machine{}, configtest.Simulated,
+			"oracle: {minQuorum: null, sources: ["+c.sources+"]}")
 		if got := agent.OtherPrices(cfg, &c.last); got != c.want {
 			t.Errorf("version %d with the prices %q, and now %s: want %q, got %q",
 				c.last.LogicVersion, c.last.Prices, c.sources, c.want, got)

@@ -44,7 +44,7 @@ var ownLengths = map[string]int{
 	"Resolution.ID": 32, "Adoption.ID": 32, "Action.Tag": 8, "UnresolvedOrder.ID": 32, "Observation.Verified": 32,
 	"Boot.BootID": 64, "Boot.Mode": 5, "Boot.Market": 6*256 + 50, "Boot.Symbol": 33, "Boot.Config": 71,
 	"StrategyParams.Digest": 16, "StrategyState.Working": 16,
-	"Boot.KeyDigest": 71, "Boot.Sources": 64, "Snapshot.LastFilled": 32,
+	"Boot.KeyDigest": 71, "Boot.Sources": 64, "Boot.Prices": 9, "Snapshot.LastFilled": 32,
 	"Command.Cancel": 32, "Outcome.Key": 71, "Snapshot.FilledKey": 71, "Latch.Unrecorded": 32,
 	"Boot.Binary": 71, "Spec.Name": 50, "Spec.Digest": 71, "Spec.Text": contract.MaxTextBytes / int(contract.Count),
 	"Tick.Monitors": int(contract.Supporting), "Tick.Monitors[]": 16, "Tick.In": 16, "Tick.Out": 32, "Args.Name": 150,

@@ -43,7 +43,9 @@ func TestPushedLongHasItsTry(t *testing.T) {
 		{"after a start in an outage", "binance", "offline=22s powercut=5s wait=20s long wait=90s", 1, ""},
 		{"after an unseen sale", "binance", "long wait=21s manualsale maintenance=4s long wait=90s", 2, ""},
 		{"after an unseen sale", "kraken", "long wait=21s manualsale wait=1s long wait=90s", 2, ""},
-		{"after an unseen stop", "kraken", "long wait=34s price=1895 wait=100ms long wait=90s", 2, ""},
+		// The price is back before the long arrives. Otherwise its tick would begin an exit, which ends it.
+		{"after an unseen stop", "kraken", "long wait=34s price=1895 wait=100ms price=2000 wait=2s long wait=90s",
+			2, ""},
 		{"after a manual sale", "binance", "long wait=20s manualsale wait=90s long wait=20s", 2, ""},
 		{"after a manual sale", "kraken", "long wait=20s manualsale wait=90s long wait=20s", 2, ""},
 	} {
