@@ -30,6 +30,7 @@ type TermsPeriod struct {
 
 // Terms are the settings that bound an agent's risk. Money is an exact decimal, in quote units.
 type Terms struct {
+	// Name is NAMESPACE/NAME for a manifest with a namespace.
 	Name string `json:"name"`
 	// Mode is paper, live, live-demo or live-testnet. It is paper whenever the fills were simulated.
 	Mode string `json:"mode"`

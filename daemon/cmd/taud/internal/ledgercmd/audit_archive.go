@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"strings"
 	"time"
 
@@ -69,7 +70,8 @@ func checkURL(url string, periods []audit.TermsPeriod) error {
 	}
 	for i := range periods {
 		t := &periods[i]
-		id := agentspec.Identity{Name: t.Name, Mode: t.Mode, Market: v1alpha1.Market(t.Market)}
+		// A name may begin with a namespace, which an archive's URL does not have.
+		id := agentspec.Identity{Name: path.Base(t.Name), Mode: t.Mode, Market: v1alpha1.Market(t.Market)}
 		_, wellFormed := agentspec.ParseIdentity(id.Path())
 		if !wellFormed || !strings.HasSuffix(strings.TrimRight(parsed.Path, "/"), "/"+id.Path()) {
 			return cli.CheckError{Err: fmt.Errorf(

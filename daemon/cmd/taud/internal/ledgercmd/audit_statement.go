@@ -121,7 +121,7 @@ func describeStops(t *audit.Terms) string {
 	return text
 }
 
-var plainWord = regexp.MustCompile(`^[\w.-]{1,63}$`)
+var plainWord = regexp.MustCompile(`^[\w./-]{1,127}$`)
 
 // quoted returns a text of the owner's choice in a form that can't be taken for other terms.
 func quoted(text string) string {

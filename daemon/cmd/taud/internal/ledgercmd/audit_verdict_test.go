@@ -67,7 +67,8 @@ func TestLedgerMustBelongToItsURL(t *testing.T) {
 		{"btc/live-BTC-USD/more", live, false},
 		{"btc/live-BTC-USD", audit.Terms{Name: "btc", Mode: "paper", Market: "BTC/USD"}, false},
 		{"btc/live-BTC-USD", audit.Terms{Name: "btc", Mode: "live-demo", Market: "BTC/USD"}, false},
-		{"btc/live-BTC-USD", audit.Terms{Name: "2027/btc", Mode: "live", Market: "BTC/USD"}, false},
+		{"btc/live-BTC-USD", audit.Terms{Name: "team/btc", Mode: "live", Market: "BTC/USD"}, true},
+		{"btc/live-BTC-USD", audit.Terms{Name: "btc/eth", Mode: "live", Market: "BTC/USD"}, false},
 	} {
 		periods := []audit.TermsPeriod{{Terms: c.first}, {Terms: live}}
 		err := checkURL("https://s3.example.com/audit/2027/"+c.path, periods)
