@@ -315,6 +315,25 @@ func tauBinary(s story, _ *internet) {
 	s.run("kubectl delete -f from-image.yaml -f from-claim.yaml --timeout=60s") // they request a whole CPU
 }
 
+// claim creates the story's one PersistentVolumeClaim, and returns its folder on this machine.
+func (s story) claim(name string) string {
+	s.Helper()
+	// All nodes see the cluster's folder.
+	folder := filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), s.namespace)
+	s.Cleanup(func() { shell(s.T, "rm", "-r", folder) })
+	shell(s.T, "mkdir", folder)
+	s.Cleanup(func() { kubectl(s.T, "delete", "pv", s.namespace, "--wait=false") })
+	//nolint:lll // a raw string can't be wrapped
+	apply(s.T, strings.NewReplacer("NAMESPACE", s.namespace, "FOLDER", folder, "CLAIM", name).Replace(`
+{apiVersion: v1, kind: PersistentVolume, metadata: {name: NAMESPACE}, spec: {capacity: {storage: 64Mi}, accessModes: [ReadWriteOnce],
+  claimRef: {namespace: NAMESPACE, name: CLAIM}, hostPath: {path: FOLDER, type: Directory}}}
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: CLAIM, namespace: NAMESPACE}, spec: {accessModes: [ReadWriteOnce],
+  storageClassName: "", resources: {requests: {storage: 64Mi}}}}
+`))
+	return folder
+}
+
 // runsIn returns whether an agent may trade in that mode.
 func runsIn(mode v1alpha1.Mode) func(v1alpha1.TauDaemon) bool {
 	return func(td v1alpha1.TauDaemon) bool { return isRunning(td) && td.Status.Mode == mode }
