@@ -28,13 +28,13 @@ func (e *HaltError) Error() string { return string(e.Reason) + ": " + e.Err.Erro
 // Unwrap returns the cause.
 func (e *HaltError) Unwrap() error { return e.Err }
 
-// recordedHalt is the cause of a halt that the ledger records, and that only the command resume ends.
-type recordedHalt struct {
+// recordedHaltError is the cause of a halt that the ledger records, and that only the command resume ends.
+type recordedHaltError struct {
 	why    string
 	byUser bool
 }
 
-func (h *recordedHalt) Error() string {
+func (h *recordedHaltError) Error() string {
 	if h.byUser {
 		return h.why + "; the command resume ends this manual halt"
 	}
@@ -44,7 +44,7 @@ func (h *recordedHalt) Error() string {
 // haltOf returns the error for the halt with the reason why, which s records or will record.
 func haltOf(s *core.State, why string) error {
 	byDaemon := s.Halted == why && !s.Latch.ManualHalt
-	return &HaltError{fault.HaltOrdered, &recordedHalt{why: why, byUser: !byDaemon}}
+	return &HaltError{fault.HaltOrdered, &recordedHaltError{why: why, byUser: !byDaemon}}
 }
 
 // Describe sets the reason, the message and the halt of r. It leaves Halt.EndsWith empty unless the halt was
@@ -53,7 +53,7 @@ func (e *HaltError) Describe(r *v1alpha1.Report) {
 	r.Reason = string(e.Reason)
 	r.Message = e.Err.Error()
 	r.Halt = &v1alpha1.HaltReport{By: v1alpha1.HaltByDaemon}
-	recorded, isRecorded := errors.AsType[*recordedHalt](e.Err)
+	recorded, isRecorded := errors.AsType[*recordedHaltError](e.Err)
 	switch {
 	case isRecorded:
 		r.Message = recorded.why

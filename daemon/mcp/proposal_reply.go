@@ -279,7 +279,8 @@ func describeLosingTarget(u explain.Units, target, breakEven fixed.Value) string
 	if target == 0 || target >= breakEven {
 		return ""
 	}
-	return "that target loses money, because the price that breaks even after all costs is " + u.Price(breakEven.String())
+	return "that target loses money, because the price that breaks even after all costs is " +
+		u.Price(breakEven.String())
 }
 
 // describeLaterSale describes the last trade, if something else than this proposal has closed it since the
