@@ -53,7 +53,8 @@ func Check(t testing.TB, dir string) (found Found) {
 		if k.Act != nil && k.Act.Side == core.Buy {
 			found.Buys++
 			if f.Want != core.Long || !wanted(&k, &long) {
-				t.Fatalf("%s: nobody wanted this buy", explain.Tick(&k))
+				t.Fatalf("%s: nobody wanted this buy, because the last signal was %+v:\n%s",
+					explain.Tick(&k), long, rec.Line)
 			}
 			if !f.Fresh.OK || !f.Cooldown || f.Echo || !f.Risk.OK || f.Risk.NoEntry != "" || !f.Affordable ||
 				k.Quarantine.Active || k.Position > 0 || !k.Healthy {
@@ -87,8 +88,10 @@ func Check(t testing.TB, dir string) (found Found) {
 // wanted reports whether the tick's record has a proposal for its buy, or whether the last long has
 // waited for this tick.
 func wanted(k *core.Tick, last *core.Proposal) bool {
-	if w := k.Facts.Long; w.Waits(k.Obs.MS) {
-		return last.Want == core.Long && (w.ID == last.ID || w.Missed.Tries > 0)
+	w := k.Facts.Long
+	lasts := w.In(core.Ordered) && k.Obs.MS < w.Expires
+	if lasts && last.Want == core.Long && (w.ID == last.ID || w.Missed.Tries > 0) {
+		return true
 	}
 	if p := k.Obs.Proposal; p != nil {
 		return p.Want == core.Long && p.Missing == ""
