@@ -166,3 +166,24 @@ func TestFillFarBetterThanTheQuotesIsListed(t *testing.T) {
 		}
 	}
 }
+
+func TestFixedSizeInPlaceOfAShareIsLooser(t *testing.T) {
+	a := agenttest.New(t, spec, "economics: {tradeQuantity: null, tradeShareBps: 100}")
+	a.Start()
+	a.Spec += "economics: {tradeQuantity: '4', tradeShareBps: null}\n"
+	a.Restart()
+	if got, err := run(a.Records()); err != nil || !slices.Equal(got.Periods[1].Looser, []string{"size of a buy"}) {
+		t.Errorf("expected a looser size, found %+v, %v", got.Periods, err)
+	}
+}
+
+// A replay does not recompute a shutdown record, even of its own version.
+func TestShutdownWithTwoReadingsFailsTheAudit(t *testing.T) {
+	a := agenttest.New(t, spec)
+	a.Start()
+	a.Stop()
+	records := edited(t, a.Records(), `"kind":"shutdown"`, `$0,"Reason":"x"`)
+	if _, err := run(records); err == nil || !strings.Contains(err.Error(), `found "Reason"`) {
+		t.Errorf("expected an error for the name, found %v", err)
+	}
+}
