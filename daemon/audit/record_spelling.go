@@ -11,7 +11,7 @@ import (
 )
 
 // This file makes sure that a record can be read in only one way. Go's JSON decoder ignores the case of a
-// name and merges repeated members, whereas jq and Python do neither, and a person or grep reads no
+// name and merges repeated members, whereas jq and Python do neither, and grep does not decode
 // escapes. A forger could otherwise show one value to the audit and another to everyone else.
 
 // maxMembers bounds the search for a repeated name. No object that an agent writes comes near it.
