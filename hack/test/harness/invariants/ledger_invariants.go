@@ -89,7 +89,8 @@ func Check(t testing.TB, dir string) (found Found) {
 // waited for this tick.
 func wanted(k *core.Tick, last *core.Proposal) bool {
 	w := k.Facts.Long
-	lasts := w.In(core.Ordered) && k.Obs.MS < w.Expires
+	// A backtest has a single try, so its long never enters the phase Ordered.
+	lasts := w.Waits(k.Obs.MS) || w.In(core.Ordered) && k.Obs.MS < w.Expires
 	if lasts && last.Want == core.Long && (w.ID == last.ID || w.Missed.Tries > 0) {
 		return true
 	}
