@@ -131,6 +131,7 @@ func (p inPod) leaseOptions(d *daemon) lease.Options {
 		Duration:       30 * time.Second,
 		ReportInterval: 10 * time.Second,
 		LedgerLocked:   d.locked,
+		MayHold:        d.mayHold,
 		OtherDuration:  lease.MaxDuration,
 		Clock:          d.host.clock().Boot,
 		Attest:         d.attest,

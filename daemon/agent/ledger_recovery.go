@@ -49,22 +49,15 @@ func (onHost) loadHistory(context.Context, *daemon) error { return nil }
 // exists. Without a Lease this daemon could not trade, so it must not take the ledger's lock from a
 // daemon that can.
 func (p inPod) loadHistory(ctx context.Context, d *daemon) error {
-	for {
-		requestCtx, cancel := context.WithTimeout(ctx, 5*time.Second)
-		l, err := p.api.Get(requestCtx)
-		cancel()
-		if err == nil && len(l.OwnerReferences) > 0 {
-			d.known, err = readLease(l)
-			return err
-		}
-		if err == nil {
-			err = errors.New("it has no owner, so no resource needs this daemon")
-		}
+	retry := lease.Retry{MayHold: d.mayHold}
+	l, err := retry.Await(ctx, p.api, func(err error) {
 		d.waitingFor(fmt.Sprintf("the Lease can't be used yet: %v", err))
-		if !pause(ctx) {
-			return ctx.Err()
-		}
+	})
+	if err != nil {
+		return err
 	}
+	d.known, err = readLease(l)
+	return err
 }
 
 // readLease parses the annotations. One that can't be read is an error that halts the daemon.

@@ -46,6 +46,23 @@ type onHost struct {
 	prover func(context.Context, *proof.Request) proof.Result
 }
 
+// FindLease returns the client for a pod's Lease, and the pod's UID. Outside a pod it returns neither.
+type FindLease func(getenv func(string) string) (api lease.API, podUID string, err error)
+
+// keepLeaseClient returns a FindLease that calls find only until it has a client. A new client would
+// open new connections and read the whole RiskPolicy again. A daemon usually starts over because the
+// API server is overloaded, which is the worst time for that.
+func keepLeaseClient(find FindLease) FindLease {
+	var api lease.API
+	var podUID string
+	return func(getenv func(string) string) (_ lease.API, _ string, err error) {
+		if api == nil {
+			api, podUID, err = find(getenv)
+		}
+		return api, podUID, err
+	}
+}
+
 // findPlatform returns the platform of this process. It returns one even with an error.
 func findPlatform(o *Options) (platform, error) {
 	api, uid, err := o.Lease(os.Getenv)

@@ -55,6 +55,21 @@ func after(pause time.Duration) func() bool {
 	return func() bool { return time.Since(begun) >= pause }
 }
 
+// acceptanceInterval is how often a daemon with a foreign ledger reads whether the user has accepted it.
+const acceptanceInterval = 3 * time.Second
+
+// every returns a function that calls check at most once in each interval, and is false in between.
+func every(interval time.Duration, check func() bool) func() bool {
+	due := after(0)
+	return func() bool {
+		if !due() {
+			return false
+		}
+		due = after(interval)
+		return check()
+	}
+}
+
 // exitsCleanly reports whether a run outside a pod ended with a recorded halt. That is a clean
 // exit, as after a signal. In a pod the process keeps running, because it would only be restarted.
 func (d *daemon) exitsCleanly(err error) bool {
@@ -202,7 +217,7 @@ func (d *daemon) halted(ctx context.Context, l *loop.Loop, halt *loop.HaltError)
 		h.Released = secretsChanged(d.load)
 		end = v1alpha1.HaltEndsWithEdit
 	case inCluster && halt.Reason == fault.HaltLedgerNewOrigin:
-		h.Released = func() bool { return pod.accepted(ctx, d.foreignOrigin) }
+		h.Released = every(acceptanceInterval, func() bool { return pod.accepted(ctx, d.foreignOrigin) })
 		end = v1alpha1.HaltEndsWithOperator
 	case ordered:
 		end = v1alpha1.HaltEndsWithOperator

@@ -51,6 +51,9 @@ type daemon struct {
 	manifest []byte
 	// refusal is about edited price sources. Run passes it to the next run: see edit_price_sources.go.
 	refusal sourceRefusal
+	// mayHold is true if the ledger had a position or an open buy when this process last knew it. Run
+	// passes it to the next run, which then does not back off from the Lease.
+	mayHold bool
 	// sandboxErr is why strategy programs can't be sandboxed on this machine, or nil.
 	sandboxErr error
 	log        logr.Logger
@@ -102,8 +105,8 @@ type Options struct {
 	Version string
 	// Warnings returns what to log and to report about a valid configuration.
 	Warnings func(context.Context, *Setup) []string
-	// Lease finds the pod's Lease, as lease.FromEnv does.
-	Lease func(getenv func(string) string) (api lease.API, podUID string, err error)
+	// Lease finds the pod's Lease, as lease.FromEnv does. Run keeps the first client that it gets.
+	Lease FindLease
 	// Host replaces the log, the clock and the ledger in a simulation. Otherwise it is the zero
 	// value.
 	Host Host
@@ -120,6 +123,8 @@ type Options struct {
 func Run(ctx context.Context, o Options) error {
 	var retried v1alpha1.Report
 	var refusal sourceRefusal
+	var mayHold bool
+	o.Lease = keepLeaseClient(o.Lease)
 	logQueue := o.Host.NewLogQueue()
 	defer logQueue.Close()
 	var held stateFolder
@@ -130,6 +135,7 @@ func Run(ctx context.Context, o Options) error {
 			bootID: lease.NewBootID(), member: cmp.Or(o.Member, &Member{}),
 		}
 		d.token = o.Token
+		d.mayHold = mayHold
 		d.manifest = o.Text
 		d.useEarlierSources(refusal)
 		d.sandboxErr = sandbox.Check()
@@ -146,6 +152,7 @@ func Run(ctx context.Context, o Options) error {
 			return err
 		}
 		retried = d.retried
+		mayHold = d.mayHold
 		refusal = d.refusal.after(err)
 	}
 }
@@ -201,6 +208,7 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 		d.notifier.Introduce(s.Config, &l.Status().Boot.Params)
 		d.notifier.Started(l.State(), d.editNotice)
 		err = l.Run(running)
+		d.mayHold = l.State().Holds()
 	}
 	err = d.endArchive(ctx, d.refuseSources(err))
 	if started && d.exitsCleanly(err) {
@@ -272,6 +280,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if err != nil {
 		return nil, err
 	}
+	d.mayHold = d.replayed.State.Holds()
 	if err := d.switchLedgerForPrices(); err != nil {
 		return nil, err
 	}

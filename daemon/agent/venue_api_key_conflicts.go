@@ -52,6 +52,9 @@ func (d *daemon) keyToClear() string {
 	return ""
 }
 
+// clearancePatience is how long awaitClearance retries before an error makes the daemon start over.
+const clearancePatience = 5 * time.Second
+
 // awaitClearance publishes the API key's digest, and waits until the operator confirms that no
 // other agent uses the key. Otherwise an agent restored from a backup could sell the position of
 // the original. The confirmation stays on the Lease, so later restarts do not need the operator.
@@ -60,17 +63,18 @@ func (p inPod) awaitClearance(ctx context.Context, d *daemon) error {
 	if !exchange || d.Config.Mode != config.ModeLive || !d.known.uncleared && d.keyToClear() == "" {
 		return nil
 	}
-	for {
+	retry := lease.Retry{MayHold: d.mayHold}
+	for late := after(clearancePatience); ; {
 		cleared, err := p.requestClearance(ctx, d)
 		if cleared {
 			return nil
 		}
 		d.waitingFor("the operator has not confirmed yet that no other agent uses the API key")
-		if !pause(ctx) {
+		if !retry.Wait(ctx) {
 			return ctx.Err()
 		}
 		// Start over after an error, because another daemon may be waiting for the ledger's lock.
-		if err != nil {
+		if err != nil && late() {
 			return fmt.Errorf("%w: %w", lease.ErrUnreachable, err)
 		}
 	}

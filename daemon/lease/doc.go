@@ -32,6 +32,11 @@
 // The ledger head in a report is signed when the report is sent. Its consistency proof starts from
 // the size that the operator requests, or else from the size in the report being replaced.
 //
+// # Load on the API server
+//
+// A daemon that waits for the Lease reads it every second only while a live holder may release it,
+// and otherwise every 5 s. After a failure it backs off, unless it may have a position: see [Retry].
+//
 // # Limitations
 //
 // The guarantees assume that the clock rates of two machines differ by at most 4 %, and that the

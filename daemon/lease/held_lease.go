@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cenkalti/backoff/v5"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
@@ -211,7 +212,7 @@ func (h *Held) wants() (w wants) {
 
 // put renews the Lease, with the pending report if there is one.
 func (h *Held) put(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, writeTimeout(h.o.Duration, h.failing))
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout(h.o.Duration, h.failing))
 	defer cancel()
 
 	h.mu.Lock()
@@ -357,23 +358,25 @@ func (h *Held) end(err error) {
 	}
 }
 
-// watch forwards every version of the Lease to send, so that commands arrive between renewals.
+// watch forwards every version of the Lease to send, so that commands arrive between renewals. After
+// failures it pauses for up to 1 s at first, and for up to 30 s later. Meanwhile commands arrive with
+// the next renewal.
 func (h *Held) watch(ctx context.Context) {
-	pause := minGap
+	pauses := backoff.ExponentialBackOff{
+		InitialInterval: 800 * time.Millisecond, Multiplier: 2, MaxInterval: 24 * time.Second, RandomizationFactor: 0.25,
+	}
 	for ctx.Err() == nil {
-		err := h.watchOnce(ctx)
-		if err == nil {
-			pause = minGap
+		pause := minGap
+		if err := h.watchOnce(ctx); err == nil {
+			pauses.Reset()
 		} else if ctx.Err() == nil {
+			pause = pauses.NextBackOff()
 			h.o.Log.Info("the Lease watch failed: commands arrive with the next renewal", "why", err.Error(),
-				"again", pause.String())
+				"again", pause.Round(time.Millisecond).String())
 		}
 		select {
 		case <-ctx.Done():
 		case <-time.After(pause):
-		}
-		if err != nil {
-			pause = min(2*pause, maxWatchPause)
 		}
 	}
 }

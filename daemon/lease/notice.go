@@ -8,6 +8,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/utils/ptr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
@@ -26,15 +27,17 @@ type Announcer struct {
 	// Notice returns the report for this version of the Lease, or nil to write none.
 	Notice func(*coordinationv1.Lease) *v1alpha1.Report
 
-	version       string
-	seen, written time.Time
+	version             string
+	read, seen, written time.Time
 }
 
 // Poll reads the Lease and writes the notice, if one is due and allowed. Call it every second.
+// It reads the Lease at most every 5 s.
 func (a *Announcer) Poll(ctx context.Context) error {
-	if time.Since(a.written) < min(a.Quiet/3, v1alpha1.LongestRenewal) {
+	if time.Since(a.read) < idleInterval || time.Since(a.written) < min(a.Quiet/3, v1alpha1.LongestRenewal) {
 		return nil
 	}
+	a.read = time.Now()
 	return writeNotice(ctx, a.API, func(l *coordinationv1.Lease) *v1alpha1.Report {
 		if l.ResourceVersion != a.version {
 			a.version = l.ResourceVersion
@@ -54,14 +57,14 @@ func (a *Announcer) anotherReports(l *coordinationv1.Lease) bool {
 	if r := noticeOn(l); r != nil && r.Epoch == epochOf(l) {
 		return r.PodUID != a.PodUID
 	}
-	return deref(l.Spec.HolderIdentity) != ""
+	return ptr.Deref(l.Spec.HolderIdentity, "") != ""
 }
 
 // noticeOn returns the report on l if it is a notice, and otherwise nil.
 func noticeOn(l *coordinationv1.Lease) *v1alpha1.Report {
 	var r v1alpha1.Report
 	err := json.Unmarshal([]byte(l.Annotations[v1alpha1.AnnotationReport]), &r)
-	if err != nil || r.Phase != v1alpha1.PhaseHalted || deref(l.Spec.HolderIdentity) == r.PodUID+"/"+r.BootID {
+	if err != nil || r.Phase != v1alpha1.PhaseHalted || ptr.Deref(l.Spec.HolderIdentity, "") == r.PodUID+"/"+r.BootID {
 		return nil
 	}
 	return &r

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
@@ -51,7 +52,7 @@ func (h *Held) markReleased(ctx context.Context, last *v1alpha1.Report) error {
 	if err != nil {
 		return err
 	}
-	if deref(l.Spec.HolderIdentity) == "" && released(l) && epochOf(l) == h.me.epoch {
+	if ptr.Deref(l.Spec.HolderIdentity, "") == "" && released(l) && epochOf(l) == h.me.epoch {
 		return nil // an earlier attempt succeeded, but its response was lost
 	}
 	switch d := classify(l, &h.me, 0, 0); {

@@ -9,6 +9,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
@@ -94,7 +95,7 @@ func classify(l *coordinationv1.Lease, me *self, seen, now time.Duration) decisi
 				"which the operator sets when it creates the Lease",
 		}
 	}
-	holder := deref(l.Spec.HolderIdentity)
+	holder := ptr.Deref(l.Spec.HolderIdentity, "")
 	if me.epoch > 0 {
 		if me.onlyReports && holder != me.holder() {
 			return decision{
@@ -130,14 +131,14 @@ func classify(l *coordinationv1.Lease, me *self, seen, now time.Duration) decisi
 // duration on the Lease may have been edited, so it is used only if it exceeds the durations known
 // otherwise, and is capped at MaxDuration.
 func (s *self) silence(l *coordinationv1.Lease) time.Duration {
-	written := time.Duration(deref(l.Spec.LeaseDurationSeconds)) * time.Second
+	written := time.Duration(ptr.Deref(l.Spec.LeaseDurationSeconds, 0)) * time.Second
 	longest := max(s.duration, s.otherDuration, min(written, MaxDuration))
 	return v1alpha1.TakeoverWait(longest)
 }
 
 // epochOf returns the highest epoch that the Lease shows.
 func epochOf(l *coordinationv1.Lease) int64 {
-	epoch := max(int64(deref(l.Spec.LeaseTransitions)), 0)
+	epoch := max(int64(ptr.Deref(l.Spec.LeaseTransitions, 0)), 0)
 	if written, ok := number(l, v1alpha1.AnnotationEpoch); ok {
 		epoch = max(epoch, written)
 	}
@@ -181,16 +182,9 @@ func (s *self) markReleased(l *coordinationv1.Lease, now time.Time) {
 
 // claimed reports whether the Lease contains what claim writes.
 func (s *self) claimed(l *coordinationv1.Lease) bool {
-	return deref(l.Spec.HolderIdentity) == s.holder() && epochOf(l) == s.epoch &&
-		deref(l.Spec.LeaseDurationSeconds) == wholeSeconds(s.duration)
+	return ptr.Deref(l.Spec.HolderIdentity, "") == s.holder() && epochOf(l) == s.epoch &&
+		ptr.Deref(l.Spec.LeaseDurationSeconds, 0) == wholeSeconds(s.duration)
 }
 
 // wholeSeconds rounds up, so that no candidate waits for less time than this process may act.
 func wholeSeconds(d time.Duration) int32 { return int32((d + time.Second - 1) / time.Second) }
-
-func deref[T any](p *T) (v T) {
-	if p != nil {
-		v = *p
-	}
-	return v
-}

@@ -13,10 +13,10 @@ func requestTimeout(duration time.Duration) time.Duration {
 	return min(max(duration/6, time.Second), 5*time.Second)
 }
 
-// writeTimeout returns the timeout of a write that acquires or renews the Lease. The first attempt
-// is short, to get rid of a dead connection. With a Lease of 30 s or more, a retry waits 12 s, and
-// so outlasts an admission webhook that hangs for its default of 10 s.
-func writeTimeout(duration time.Duration, retry bool) time.Duration {
+// attemptTimeout returns the timeout of a request that is repeated until it succeeds. The first
+// attempt is short, to get rid of a dead connection. With a Lease of 30 s or more, a retry waits 12 s,
+// and so outlasts an admission webhook that hangs for its default of 10 s.
+func attemptTimeout(duration time.Duration, retry bool) time.Duration {
 	if retry {
 		return requestTimeout(duration) * 12 / 5
 	}

@@ -134,15 +134,15 @@ func newDaemons(t *testing.T) []*daemon {
 	inParallel(t, len(pods), func(i int) error {
 		pod := pods[i].(*corev1.Pod)
 		d := &daemon{
-			config:     rest.AnonymousClientConfig(envtest.Config(t)),
 			agent:      &v1alpha1.TauDaemon{},
 			pod:        pod,
 			book:       witnesstest.New(string(pod.UID)),
 			quarantine: make(chan struct{}, 1),
 		}
 		daemons[i] = d
+		config := rest.AnonymousClientConfig(envtest.Config(t))
 		// As in a pod, a proxy function keeps client-go from sharing connections between clients.
-		d.config.Proxy = http.ProxyURL(nil)
+		config.Proxy = http.ProxyURL(nil)
 		account := &corev1.ServiceAccount{
 			ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Spec.ServiceAccountName},
 		}
@@ -152,7 +152,12 @@ func newDaemons(t *testing.T) []*daemon {
 		if err := c.SubResource("token").Create(t.Context(), account, request); err != nil {
 			return err
 		}
-		d.config.BearerToken = request.Status.Token
+		config.BearerToken = request.Status.Token
+		api, err := lease.NewClient(config, pod.Namespace, metav1.GetControllerOf(pod).Name)
+		if err != nil {
+			return err
+		}
+		d.api = countingAPI{api}
 		agent := client.ObjectKey{Namespace: pod.Namespace, Name: pod.Labels[desired.LabelName]}
 		return c.Get(t.Context(), agent, d.agent)
 	})
@@ -183,9 +188,9 @@ func runDaemons(t *testing.T, daemons []*daemon) {
 // daemon simulates a flat Live daemon that ticks once a second. It polls its policy and holds its
 // Lease with the code of the real daemon.
 type daemon struct {
-	config *rest.Config
-	agent  *v1alpha1.TauDaemon
-	pod    *corev1.Pod
+	api   lease.API
+	agent *v1alpha1.TauDaemon
+	pod   *corev1.Pod
 	// poller and held are those of the latest run, or nil.
 	poller atomic.Pointer[policy.Poller]
 	held   atomic.Pointer[lease.Held]
@@ -198,19 +203,17 @@ type daemon struct {
 	book *witnesstest.Book
 }
 
-// run ticks until the Lease is lost or unreachable. The real daemon then starts over too, with a
-// new client that does not know the policy.
+// run ticks until the Lease is lost or unreachable. The real daemon then starts over too.
 func (d *daemon) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	c, err := lease.NewClient(d.config, d.pod.Namespace, metav1.GetControllerOf(d.pod).Name)
-	if err != nil {
-		return err
-	}
-	api := countingAPI{c}
+	api := d.api
 	poller := policy.NewPoller(policy.Options{Get: api.RiskPolicy, Agent: d.agent, Now: lease.Boottime})
 	d.poller.Store(poller)
 	go poller.Run(ctx)
+	if _, err := new(lease.Retry).Await(ctx, api, func(error) {}); err != nil {
+		return err
+	}
 	held, err := lease.Acquire(ctx, lease.Options{
 		API: api, PodUID: string(d.pod.UID), BootID: lease.NewBootID(), LedgerLocked: true,
 		Duration: leaseDuration, ReportInterval: cadence,
