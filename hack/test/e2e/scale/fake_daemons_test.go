@@ -2,6 +2,7 @@ package scale
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -327,8 +328,10 @@ func expectWitnessed(t *testing.T) {
 	}
 	fmt.Printf("%d of %d agents have a recently witnessed head\n", len(all.Items)-len(behind), len(all.Items))
 	if len(behind) > 0 {
-		t.Errorf("expected every agent to run with a recently witnessed head, found %d that do not, such as %+v",
-			len(behind), behind[0])
+		example, err := json.Marshal(behind[0])
+		must(t, err)
+		t.Errorf("expected every agent to run with a recently witnessed head at %v, found %d that do not, such as %s",
+			begun.UTC(), len(behind), example)
 	}
 }
 

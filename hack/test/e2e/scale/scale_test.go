@@ -113,13 +113,20 @@ func TestFleetCost(t *testing.T) {
 	createPlainly(t, pods)
 }
 
-// useEtcd makes the control plane use the benchmark's etcd.
+// useEtcd starts the control plane with the benchmark's etcd. With the older one of the other tests,
+// the API server could not answer a poll from its cache.
 func useEtcd(t *testing.T) {
 	t.Helper()
 	found, err := programs.Etcd.Find(t.Context())
 	must(t, err)
 	etcd := filepath.Join(found.Dir, "etcd")
 	t.Setenv("TEST_ASSET_ETCD", etcd)
+	running := fmt.Sprintf("/proc/%d/exe", newMeter(t, nil).pids["etcd"])
+	want, err := os.Stat(etcd)
+	must(t, err)
+	if got, err := os.Stat(running); err != nil || !os.SameFile(want, got) {
+		t.Fatalf("expected the control plane to run %s, found another program: %v", etcd, err)
+	}
 	version, err := exec.CommandContext(t.Context(), etcd, "--version").Output()
 	must(t, err)
 	fmt.Printf("%.20s", version)

@@ -27,9 +27,11 @@ const (
 	// stopped already. The second rm is for a file that a dying program has just created.
 	watchdogScript = `read -r _ || kill -KILL $(cat "$0/pids"); rm -rf "$0" || { sleep 1; rm -rf "$0"; }`
 	// launcherScript records a program's process ID, which the library does not reveal. The library
-	// first runs the API server with --help, and that ID may soon belong to another process.
+	// first runs the API server with --help, and that ID may soon belong to another process. As in the
+	// library, TEST_ASSET_ETCD names another etcd.
 	launcherScript = `#!/bin/sh -e
 [ "$1" = --help ] || echo $$ >>"${0%/*}/pids"
+[ "${0##*/}" != etcd ] || [ -z "$TEST_ASSET_ETCD" ] || exec "$TEST_ASSET_ETCD" "$@"
 exec "$KUBEBUILDER_ASSETS/${0##*/}" "$@"
 `
 )
