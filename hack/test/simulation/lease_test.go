@@ -132,6 +132,24 @@ func TestDaemonSellsForAsLongAsItsLeaseLastsLong(t *testing.T) {
 	TestDaemonSellsForAsLongAsItsLeaseLasts(t)
 }
 
+// TestHolderRetakesItsLeaseSoonAfterAnOutage: a flat daemon backs off, but a holder can't sell until it
+// has its Lease again. One attempt takes up to 6 s.
+func TestHolderRetakesItsLeaseSoonAfterAnOutage(t *testing.T) {
+	for _, outage := range []string{"60s", "65s", "70s"} {
+		var delay time.Duration
+		r := runWith(t, must(parse("kraken 5s cluster stop: hold want=keep wait=15s")), nil, func(w *world) {
+			w.awaitRenewal()
+			w.apply(event{string(noAPI), outage})
+			w.pass(time.Until(w.until[noAPI]))
+			w.awaitRenewal()
+			delay = time.Since(w.until[noAPI])
+		})
+		if delay > 7*time.Second || r.failure != nil {
+			t.Errorf("expected the Lease within 7s after an outage of %s, found %v and %v", outage, delay, r.failure)
+		}
+	}
+}
+
 // TestOverdueRenewalBlocksBuys holds up only writes, because an unreadable RiskPolicy blocks buys too.
 func TestOverdueRenewalBlocksBuys(t *testing.T) {
 	var got []string
