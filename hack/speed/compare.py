@@ -1,4 +1,8 @@
-"""compare.py TAUD: the CPU time of three workloads in taud, and in each peer that this Python has."""
+"""compare.py TAUD: the CPU time of three workloads in taud, and in each peer that this Python has.
+
+vectorbt compiles its functions at their first use, and keeps the result. So each of its workloads runs once before
+it is measured.
+"""
 import importlib.util
 import os
 import pathlib
@@ -45,6 +49,8 @@ def main():
                 subprocess.run([sys.executable, HERE / "candles.py", str(count)], stdout=out, check=True)
             commands = [[taud, "backtest", "--config", "plain.yaml", "--data", data, "--csv", *SEARCH * search]]
             commands += [[sys.executable, HERE / "peers.py", name, data, *["search"] * search] for name in peers]
+            if "vectorbt" in peers:
+                cpu_seconds(commands[1 + peers.index("vectorbt")], folder)
             print(f"{title:16}" + "".join(f"{cpu_seconds(each, folder):13.1f}" for each in commands), flush=True)
 
 
