@@ -4,7 +4,7 @@ description: The TauDaemon operator. It runs trading agents that take on risk on
 home: https://github.com/taudaemon/taudaemon
 sources: [https://github.com/taudaemon/taudaemon]
 type: application
-version: 0.5.0
-appVersion: 0.5.0
+version: 0.6.0
+appVersion: 0.6.0
 # The oldest Kubernetes on which the operator was run. The -0 admits versions such as 1.34.1-eks.
 kubeVersion: ">=1.34.0-0"

@@ -63,9 +63,13 @@ func expectAudit(t *testing.T, dir string, wantCode int, texts ...string) {
 
 func TestReplayAuditsTheLedgerOfEachRelease(t *testing.T) {
 	for _, version := range audit.ReleasedVersions() {
+		decisions := "but the decisions of 30 records were not replayed"
+		if version == core.LogicVersion {
+			decisions = "and every decision replays"
+		}
 		expectAudit(t, fmt.Sprintf("../../loop/testdata/rules-%d", version), exitGood,
 			"audited 5 orders", "; bundled specs\nresult    -1.20 realized", "\nfees      0.299,",
-			"\nThe audit passed: the money in 30 records adds up, but the decisions of 30 records were not replayed.\n")
+			"\nThe audit passed: the money in 30 records adds up, "+decisions+".\n")
 	}
 }
 
