@@ -480,6 +480,28 @@ func TestHaltAndAShutdownLeaveTheStopWorking(t *testing.T) {
 	})
 }
 
+func TestHaltWarnsOfAMissingExchangeStop(t *testing.T) {
+	for name, cancelled := range map[string]bool{"a working stop": false, "a cancelled stop": true} {
+		t.Run(name, func(t *testing.T) {
+			g := newGuarded(t, withStop)
+			data := t.TempDir()
+			inbox, err := command.Open(data)
+			g.Must(err)
+			g.Local = inbox
+			g.Start()
+			g.Until("a working stop", 10, g.Protected)
+			if cancelled {
+				g.cancelManually()
+			}
+			halt := request(g.Agent, data, command.Request{Control: controlcmd.Halt, Argument: "review"})
+			haltOrderedBy(t, g.TryTick(1), "review")
+			if text := answered(g.Agent, halt).Text; strings.Contains(text, "No exchange stop") != cancelled {
+				t.Errorf("expected a warning only for a missing stop, found %q", text)
+			}
+		})
+	}
+}
+
 // This exchange lists only the IDs of its orders, which is too little to book one.
 func TestSellThatCannotBeBookedHaltsUntilItIsResumed(t *testing.T) {
 	for name, lose := range map[string]func(g *guarded, backup string){

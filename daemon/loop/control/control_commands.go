@@ -89,6 +89,9 @@ func (k *Handler) confirmStop(v controlcmd.Name) (r response) {
 		if k.State.Position.Qty > 0 {
 			r.Text += ". Until then the daemon does not sell, even at its stop"
 		}
+		if k.Params.StopStepBps > 0 && k.State.Holds() && !k.State.Protected() {
+			r.Text += ". No exchange stop is confirmed, so check the position at the exchange"
+		}
 	case v == controlcmd.Pause && k.State.Halted != "":
 		r.Text = explain.WithDetail("the daemon has halted itself, and only resume ends that", k.State.Halted)
 	case v == controlcmd.Pause:
