@@ -59,7 +59,10 @@ func DefaultOptions(version string) Options {
 type agent struct {
 	Options
 	Link
+	// market is the argument of Find that gave the Link.
+	market    string
 	exchanges *exchangeLimit
+	queued    *receipts
 }
 
 // located returns a copy of a that is linked to the agent of a market.
@@ -68,7 +71,7 @@ func (a *agent) located(market string) (*agent, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &agent{Options: a.Options, Link: link, exchanges: a.exchanges}, nil
+	return &agent{Options: a.Options, Link: link, market: market, exchanges: a.exchanges, queued: a.queued}, nil
 }
 
 // The queries for all ticks, and for the last one.

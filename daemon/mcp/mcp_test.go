@@ -305,13 +305,24 @@ func TestReplyNamesTheLevelsInForce(t *testing.T) {
 	}
 }
 
+func TestLostProposalIsPendingOnlyUntilATickShouldHaveDecidedIt(t *testing.T) {
+	r := newRig(t)
+	r.propose("long", "lost", `"outcome":"pending"`, `"tick":4`)
+	r.Inbox.Take()
+	r.tick(1)
+	r.expect("get_proposal", `{"id": "lost"}`, `"outcome":"pending"`, `"tick":5`)
+	r.tick(1)
+	r.expect("get_proposal", `{"id": "lost"}`, "error: no decision")
+}
+
 func TestProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 20}")
 	r.decide("flat", "nothing", `"outcome":"no_change"`)
 	r.expect("get_status", `{}`, `"canBuy":true`)
 	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "size": 0.5}`,
 		`"outcome":"pending"`, `"tick":5`)
-	r.expect("get_proposal", `{"id": "buy"}`, "error: no decision", "ticks 1 to 4")
+	r.expect("get_proposal", `{"id": "buy"}`, `"outcome":"pending"`, `"want":"long"`, `"tick":5`, "is queued")
+	r.expect("get_proposal", `{"id": "other"}`, "error: no decision", "ticks 1 to 4")
 	r.tick(1)
 	r.expect("get_proposal", `{"id": "buy"}`, `"outcome":"ordered"`, `"side":"buy"`, `"status":"filled"`,
 		`"quantity":"0.5"`)

@@ -30,6 +30,9 @@ import (
 // pending is the outcome of a proposal that the inbox has queued, and that no tick has decided.
 const pending history.Outcome = "pending"
 
+// askLater ends the description of an outcome that is not final.
+const askLater = "Do not propose it again, but call get_proposal later"
+
 type reply struct {
 	ID      string          `json:"id"`
 	Want    core.Want       `json:"want"`
@@ -87,7 +90,6 @@ func (r *reply) settled() bool {
 
 // describeOutcome returns the first part of the reply.
 func (r *reply) describeOutcome(a *history.Agent) string {
-	const askLater = "Do not propose it again, but call get_proposal later"
 	p := &r.recorded
 	u := a.Units()
 	if p.Tick == 0 || p.Outcome == history.Ordered && r.Order == nil {

@@ -143,7 +143,7 @@ func (a *agent) getProposal(
 	if err != nil {
 		return nil, nil, err
 	}
-	if p := find(h, in.ID); p != nil {
+	if p := cmp.Or(find(h, in.ID), a.findQueued(h, in.ID)); p != nil {
 		a.complete(ctx, p, h)
 		return nil, p, nil
 	}
@@ -159,6 +159,9 @@ func (a *agent) propose(
 	why := in.Why
 	in.Why = clip.Chars(why, strategy.MaxWhy)
 	p, err := a.submit(ctx, &in)
+	if err == nil && p.Outcome == pending {
+		a.noteQueued(p)
+	}
 	if err == nil && in.Why != why {
 		p.Message += fmt.Sprintf(" Your reason was cut to %d characters.", strategy.MaxWhy)
 	}
