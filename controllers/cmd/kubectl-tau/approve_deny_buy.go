@@ -61,7 +61,7 @@ func answerCommand(p *plugin, a buyAnswer) *cobra.Command {
 			return err
 		},
 	}
-	c.Flags().DurationVar(&r.patience, "wait", time.Minute, "how long to wait for the daemon's response")
+	c.Flags().DurationVar(&r.patience, "wait", 2*time.Minute, "how long to wait for the daemon's response")
 	c.Flags().BoolVar(&r.json, "json", false, "print the response as JSON")
 	return c
 }

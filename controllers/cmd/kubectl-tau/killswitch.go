@@ -74,7 +74,8 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 			return out.Err()
 		},
 	}
-	c.Flags().DurationVar(&patience, "wait", time.Minute, "how long to wait for the agents to confirm; 0 does not wait")
+	c.Flags().DurationVar(&patience, "wait", 2*time.Minute, // longer than a sale at a slow exchange
+		"how long to wait for the agents to confirm; 0 does not wait")
 	return c
 }
 
