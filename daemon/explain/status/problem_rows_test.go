@@ -62,6 +62,16 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 					"and sell or withdraw the coins yourself",
 			},
 		},
+		"a slow exchange explains the unknown balances": {
+			v1alpha1.Report{
+				Problems: problems{{Code: "VenueSlow"}},
+				Blocks:   []v1alpha1.Block{{Code: "BalancesUnknown", Kind: v1alpha1.BlockLimit}},
+			},
+			[]string{
+				"Sales are late or may fail, and buys may be skipped, because the exchange is slow.",
+				"If this lasts, check the exchange's status page and your network",
+			},
+		},
 		"an outage explains a pending exit": {
 			v1alpha1.Report{Problems: problems{outage}, Position: selling},
 			[]string{"No exchange.", "See the daemon's log"},

@@ -325,7 +325,8 @@ func withPosition(t *testing.T, line string, play func(*swarmWorld)) {
 }
 
 func TestStatusShowsASlowExchangeWithItsResponseTime(t *testing.T) {
-	const tooSlow = "VenueSlow: a response takes up to 20s, which is too slow for the daemon to sell"
+	const tooSlow = "VenueSlow: a response takes up to 20s, which is too slow for the daemon to sell; " +
+		"if you must sell, use the exchange's app"
 	for line, want := range map[string]string{
 		"kraken ppp stay none; delay=private/before/2s" + dailyTicks:         "VenueSlow: a response takes up to 2s",
 		"binance ppp stay none; delay=private+public/after/10s" + dailyTicks: "VenueSlow: a response takes up to 10s",
