@@ -18,7 +18,9 @@ func (r *TauDaemonReconciler) render(td *v1alpha1.TauDaemon, o *plan.Observed) (
 }
 
 func (r *TauDaemonReconciler) renderInputs(o *plan.Observed) uint64 {
-	return plan.HashJSON([]any{o.TauDaemon.Generation, o.LostLive(), o.Memory.Files.Script, r.Settings})
+	td := o.TauDaemon
+	folder := desired.LedgerFolder(td) // It also depends on the status.
+	return plan.HashJSON([]any{td.Generation, folder, o.LostLive(), o.Memory.Files.Script, r.Settings})
 }
 
 // rememberRendered caches the template's outline. It skips agents with user-supplied specs, because

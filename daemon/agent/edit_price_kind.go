@@ -25,7 +25,8 @@ import (
 //     aside earlier, or else begins a new one.
 //  3. In a cluster, the operator gives the pod another folder: see desired.LedgerFolder.
 //  4. An archive holds one ledger for each name, mode and market. So an agent with an archive halts, and so
-//     does a pod that finds the other kind in its folder.
+//     does a pod that finds the other kind in its folder. The operator then corrects status.firstPrices,
+//     which gives the next pod another folder.
 
 // sourcesRecordedSince is the logic version of 0.5.0, whose boot records have Sources but no Prices.
 const sourcesRecordedSince = 23
@@ -80,7 +81,8 @@ func (d *daemon) switchLedgerForPrices() error {
 		return halt(errors.New("its archive can hold only one ledger"))
 	}
 	if d.known.onLease() {
-		return halt(errors.New("the operator has not given the pod another ledger"))
+		return halt(errors.New("the operator has not given the pod another ledger yet, which it usually does " +
+			"within a minute"))
 	}
 	d.closers.close(d.log, ledgerFiles, ledgerFiles)
 	dir := filepath.Clean(c.Paths.LedgerDir)
