@@ -176,7 +176,7 @@ func TestSimulatedAndRealPricesHaveTheirOwnLedgers(t *testing.T) {
 	h.expect("check --manifest-only", 0, "gives test another ledger, and keeps the one of simulated prices in")
 	h.runUntil("status", "test, paper: Running")
 	h.expect(firstBoot, 0, `"prices":"real"`)
-	h.expect("replay data/test/paper/ledger-simulated", 0, ", simulated prices; ")
+	h.expect("replay data/test/paper/ledger-simulated", 0, ", simulated prices\n")
 
 	put(t, h.dir, "agent.yaml", simulated)
 	h.runUntil("status", "test, paper, simulated prices: ")

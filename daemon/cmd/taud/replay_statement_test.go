@@ -74,9 +74,11 @@ func TestStatementShowsAnOpenPosition(t *testing.T) {
 	a.Price = agenttest.At("86")
 	a.Tick(1)
 	expectAudit(t, a.Dir, exitGood,
-		": test, paper, ETH/USD; capital 1,000 USD, buys of up to 1 ETH; "+
-			"loss limits of 30 USD a day and 150 USD in total…; "+
-			"stop-loss 20 %; slippage …; no rules; bundled specs\n"+
+		": test, paper, ETH/USD\n"+
+			"          capital 1,000 USD, buys of up to 1 ETH\n"+
+			"          loss limits of 30 USD a day and 150 USD in total…\n"+
+			"          stop-loss 20 %; slippage …\n"+
+			"          no rules; bundled specs\n"+
 			"result    0 USD realized…\nfees      0.10 USD, including gas\nburned    0 USD\n"+
 			"worst day no realized loss\n"+
 			"position  1 ETH that cost 100.10 USD; -14.10 USD unrealized at the last recorded price, 86 USD (…)\n"+
@@ -97,7 +99,7 @@ func TestStatementShowsLimitsThatWereLiftedForOneTrade(t *testing.T) {
 	a.Spec += "risk: {maxLossPerDay: '30', maxTotalLoss: '150'}\n"
 	a.Restart()
 	const worst = "worst day 40.16 USD lost in the 24 hours up to …, against a limit of 1,000 USD\n"
-	expectAudit(t, a.Dir, exitGood, "limits of 1,000 USD a day…\nterms …limits of 30 USD a day",
+	expectAudit(t, a.Dir, exitGood, "limits of 1,000 USD a day…\n…\n…\nterms …\n…\n…limits of 30 USD a day",
 		worst, "The audit passed: ")
 	a.Spec = lifted
 	a.Restart()
@@ -204,15 +206,20 @@ func TestStatementListsTheRuleFilesOfEachPeriod(t *testing.T) {
 		a.Start()
 		a.Stop()
 	}
-	expectAudit(t, a.Dir, exitGood, fmt.Sprintf(`terms     records 0 to 2, …; rules inline; bundled specs
-terms     records 3 to 8, …; rules inline, mine.tau; bundled specs
-          %x  mine.tau
-terms     records 9 to 11, …; rules inline, mine.tau; bundled specs
-          %x  mine.tau
+	const otherTerms = "…\n…\n…\n…"
+	expectAudit(t, a.Dir, exitGood, fmt.Sprintf(`terms     records 0 to 2, %[1]s
+          rules inline; bundled specs
+terms     records 3 to 8, %[1]s
+          rules inline, mine.tau; bundled specs
+          %[2]x  mine.tau
+terms     records 9 to 11, %[1]s
+          rules inline, mine.tau; bundled specs
+          %[3]x  mine.tau
 looser    than before, from record 9: rules
-terms     records 12 to 14, …; rules inline; bundled specs
+terms     records 12 to 14, %[1]s
+          rules inline; bundled specs
 looser    than before, from record 12: rules
-`, sha256.Sum256([]byte(first)), sha256.Sum256([]byte(edited))))
+`, otherTerms, sha256.Sum256([]byte(first)), sha256.Sum256([]byte(edited))))
 }
 
 func TestStatementNamesASpecThatIsNotBundled(t *testing.T) {

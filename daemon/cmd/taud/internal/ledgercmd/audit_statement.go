@@ -43,7 +43,11 @@ func printStatement(p *terminal.Printer, u explain.Units, m *audit.Report) {
 			e.Seq, u.Money(e.Lost), e.Setting, u.Money(e.Amount), strings.Join(e.Conditions, ", and "))
 	}
 	for i := range m.Statements {
-		row("stated", "record %d: %s", m.Statements[i].Seq, describeStatement(u, &m.Statements[i]))
+		label := "stated"
+		if isUnusualFill(m.Statements[i]) {
+			label = "unusual"
+		}
+		row(label, "record %d: %s", m.Statements[i].Seq, describeStatement(u, &m.Statements[i]))
 	}
 	for _, seq := range m.Downgrades {
 		row("version", "record %d has a lower logic version than the records before it", seq)
@@ -53,10 +57,13 @@ func printStatement(p *terminal.Printer, u explain.Units, m *audit.Report) {
 	}
 }
 
-// printPeriod prints the line of a period, and then its files in the format of sha256sum.
+// printPeriod prints the terms of a period, and then its files in the format of sha256sum.
 func printPeriod(row func(label, format string, args ...any), t *audit.TermsPeriod) {
 	row("terms", "records %d to %d, %s to %s: %s",
-		t.First, t.Last, minute(t.FirstMS), minute(t.LastMS), describeTerms(&t.Terms))
+		t.First, t.Last, minute(t.FirstMS), minute(t.LastMS), describeAgent(&t.Terms))
+	for _, line := range describeTerms(&t.Terms) {
+		row("", "%s", line)
+	}
 	for _, rule := range t.Rules {
 		if rules.IsFile(rule.Name) {
 			row("", "%s  %s", rule.SHA256, rule.Name)
@@ -70,8 +77,7 @@ func printPeriod(row func(label, format string, args ...any), t *audit.TermsPeri
 	}
 }
 
-func describeTerms(t *audit.Terms) string {
-	u := explain.UnitsOf(t.Market)
+func describeAgent(t *audit.Terms) string {
 	agent := strings.Join([]string{quoted(t.Name), t.Mode, cmp.Or(t.Market, "no named market")}, ", ")
 	if t.Venue != "" {
 		agent += " (" + quoted(t.Venue) + ")"
@@ -79,6 +85,12 @@ func describeTerms(t *audit.Terms) string {
 	if t.SimulatedPrices {
 		agent += ", simulated prices"
 	}
+	return agent
+}
+
+// describeTerms returns one line each for the size, the limits, the exits and the rules.
+func describeTerms(t *audit.Terms) []string {
+	u := explain.UnitsOf(t.Market)
 	size := u.Quantity(t.TradeQty)
 	if t.TradeShareBps > 0 {
 		size = percent(t.TradeShareBps) + " of the cash"
@@ -90,18 +102,24 @@ func describeTerms(t *audit.Terms) string {
 	if t.DrawdownBps > 0 {
 		limits += ", drawdown limit " + percent(t.DrawdownBps)
 	}
-	clauses := []string{agent, "capital " + u.Money(t.Capital) + ", buys of up to " + size, limits, describeStops(t)}
-	clauses = append(clauses, fmt.Sprintf("slippage %s, or %s in a forced sale",
-		percent(t.SlippageBps), percent(t.EmergencyBps)))
+	slippage := fmt.Sprintf("slippage %s, or %s in a forced sale", percent(t.SlippageBps), percent(t.EmergencyBps))
+	return []string{
+		"capital " + u.Money(t.Capital) + ", buys of up to " + size,
+		limits,
+		describeStops(t) + "; " + slippage,
+		describeRules(t),
+	}
+}
+
+func describeRules(t *audit.Terms) string {
+	text := "no rules"
 	if len(t.Rules) > 0 {
-		clauses = append(clauses, "rules "+names(t.Rules))
-	} else {
-		clauses = append(clauses, "no rules")
+		text = "rules " + names(t.Rules)
 	}
 	if len(t.CustomSpecs) > 0 {
-		return strings.Join(append(clauses, "custom specs "+names(t.CustomSpecs)), "; ")
+		return text + "; custom specs " + names(t.CustomSpecs)
 	}
-	return strings.Join(append(clauses, "bundled specs"), "; ")
+	return text + "; bundled specs"
 }
 
 func describeStops(t *audit.Terms) string {

@@ -49,7 +49,8 @@ func verdictOn(r *replay.Result) verdict {
 		{len(m.Exceeded) > 0, "a loss exceeded its limit"},
 		{slices.ContainsFunc(m.Periods, isLooser), "the terms became looser"},
 		{slices.ContainsFunc(m.Periods, hasCustomSpecs), "the agent ran specs that are not the bundled ones"},
-		{len(m.Statements) > 0, "the result includes amounts that the owner has stated"},
+		{slices.ContainsFunc(m.Statements, isFromOwner), "the result includes amounts that the owner has stated"},
+		{slices.ContainsFunc(m.Statements, isUnusualFill), "a fill is far better than the recorded prices"},
 		{m.Position != nil && m.Position.Unguarded, "a position is open past its stop price or during a halt"},
 		{r.Pruned > 0, "the balances after the pruned records could not be checked"},
 		{len(m.Downgrades) > 0, "the logic version decreases"},
@@ -61,6 +62,11 @@ func verdictOn(r *replay.Result) verdict {
 	}
 	return v
 }
+
+func isUnusualFill(s audit.Statement) bool { return s.Kind == audit.UnusualFill }
+
+// isFromOwner reports whether the owner has entered a statement. An unusual fill is recorded as the venue's.
+func isFromOwner(s audit.Statement) bool { return !isUnusualFill(s) }
 
 // auditedRecords returns the number of records whose money was audited.
 func auditedRecords(r *replay.Result) (records uint64) {

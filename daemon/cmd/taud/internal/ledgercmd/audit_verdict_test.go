@@ -53,6 +53,26 @@ func TestFiguresOfAPrunedLedgerSayWhatTheyCover(t *testing.T) {
 	}
 }
 
+func TestUnusualFillIsNotCalledTheOwnersStatement(t *testing.T) {
+	r := replay.Result{Money: audit.Report{
+		Periods:    []audit.TermsPeriod{{First: 0, Last: 9}},
+		Statements: []audit.Statement{{Seq: 7, Kind: audit.UnusualFill, Side: "sell", Qty: "1", Price: "110"}},
+	}}
+	var got strings.Builder
+	p := terminal.NewPrinter(&got)
+	printReplayed(p, &r, replayedTheSame)
+	v := verdictOn(&r)
+	_ = v.print(p, "it adds up")
+	for _, want := range []string{
+		"\nunusual   record 7: a sell order",
+		"with a warning: a fill is far better than the recorded prices. It adds up",
+	} {
+		if !strings.Contains(got.String(), want) {
+			t.Errorf("expected %q, found\n%s", want, &got)
+		}
+	}
+}
+
 func TestLedgerMustBelongToItsURL(t *testing.T) {
 	live := audit.Terms{Name: "btc", Mode: "live", Market: "BTC/USD"}
 	for _, c := range []struct {
