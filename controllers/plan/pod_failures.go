@@ -236,8 +236,8 @@ func secretsNeeded(pod *corev1.Pod) string {
 	if waiting.Message != "" {
 		state += " (" + waiting.Message + ")"
 	}
-	return fmt.Sprintf("pod %s %s, and needs %s. To create a missing Secret from a folder with one file for each "+
-		"key, run %s. If the Secret exists, add any key that it lacks, or see kubectl describe pod %[1]s",
+	return fmt.Sprintf("pod %s %s, and needs %s. If a Secret is missing, put each of its keys in a file, and run %s. "+
+		"Otherwise, see kubectl describe pod %[1]s",
 		pod.Name, state, strings.Join(names, ", and "), strings.Join(commands, ", or "))
 }
 

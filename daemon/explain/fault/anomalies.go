@@ -128,7 +128,7 @@ var anomalies = map[Code]Row{
 	Stalled: {
 		Consequence: Consequence{Clause: "the agent stops buying and keeps trying to sell"},
 		Cause:       "selling the position took too long",
-		Remedy:      "find out with the command why what has held up the sale",
+		Remedy:      `to see what has held up the sale, run the command "why"`,
 	},
 	OrderRejected: {
 		Consequence: quarantined,

@@ -83,7 +83,7 @@ var blocks = map[Code]Row{
 	reason.AnomalyDetected: {
 		Consequence: buysNothing,
 		Cause:       "the last tick found a serious fault",
-		Remedy:      "look up that fault with the command why",
+		Remedy:      `to see that fault, run the command "why"`,
 		Notify:      Never,
 	},
 	reason.FailureEcho: {
@@ -96,7 +96,7 @@ var blocks = map[Code]Row{
 	reason.Warning: {
 		Consequence: buysNothing,
 		Cause:       "the last tick found a minor fault",
-		Remedy:      "if this lasts, look up that fault with the command why",
+		Remedy:      `if this lasts, run the command "why" to see that fault`,
 	},
 	reason.LeaseAtRisk: {
 		Consequence: buysNothing,

@@ -186,7 +186,7 @@ var problems = map[Code]Row{
 	ExitPending: {
 		Consequence: notSold,
 		Cause:       "the agent's tries to sell all of it have failed so far",
-		Remedy:      "the agent keeps trying. Look up what holds up the sale with the command why",
+		Remedy:      `the agent keeps trying. To see what holds up the sale, run the command "why"`,
 		Explains:    []Code{BidBelowFloor},
 		Notify:      Never,
 	},
