@@ -93,7 +93,7 @@ func (f *Set) Warnings() (all []string) {
 		names = append(names, found...)
 	}
 	bundled := slices.Collect(maps.Values(specs.Bundled()))
-	var unused []string
+	var unused, misplacedRules []string
 	for _, name := range names {
 		file := filepath.Join(f.dir, name)
 		// A mounted ConfigMap has each file again in a hidden folder.
@@ -101,12 +101,16 @@ func (f *Set) Warnings() (all []string) {
 			continue
 		}
 		text, err := os.ReadFile(file)
-		isRule := path.Dir(name) == "." && agentspec.IsRuleFile(name, string(text))
-		if err != nil || !isRule && !slices.Contains(bundled, string(text)) {
+		isRule := agentspec.IsRuleFile(path.Base(name), string(text))
+		switch {
+		case err != nil, !isRule && !slices.Contains(bundled, string(text)):
 			unused = append(unused, name)
+		case isRule && path.Dir(name) != ".": // Its owner relies on it, so it must not get lost among other files.
+			misplacedRules = append(misplacedRules,
+				fmt.Sprintf("%s is not used: put a rule file directly into %s", file, f.dir))
 		}
 	}
-	return slices.Concat(all, f.unusedWarnings(unused), f.misnamed())
+	return slices.Concat(all, misplacedRules, f.unusedWarnings(unused), f.misnamed())
 }
 
 // unusedWarnings returns a warning for each of a few unused files, which may be mistakes. More files are a

@@ -56,6 +56,22 @@ func TestCheckAcceptsOrExplainsEachRuleFile(t *testing.T) {
 	}
 }
 
+func TestMisplacedRuleFileIsNamedAmongManyUnusedSpecs(t *testing.T) {
+	dir := t.TempDir()
+	put(t, dir, "agent.yaml", configtest.Manifest(configtest.Simulated))
+	for _, name := range strings.Fields("a b c d") {
+		put(t, dir, "specs/"+name+".tau", "an older kernel")
+	}
+	put(t, dir, "specs/rules/mine.tau", twoLosses())
+	_, _, warnings := command(t,
+		"check", "--config", filepath.Join(dir, "agent.yaml"), "--specs-dir", filepath.Join(dir, "specs"))
+	for _, want := range []string{"rules/mine.tau is not used: put a rule file directly into", "4 .tau files in"} {
+		if !strings.Contains(warnings, want) {
+			t.Errorf("want %q, got %s", want, warnings)
+		}
+	}
+}
+
 func TestSpecCheckRefusesMistakesInARuleFile(t *testing.T) {
 	for text, want := range map[string]string{
 		twoLosses(): "a.tau: valid",
