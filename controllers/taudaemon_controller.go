@@ -24,7 +24,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/status"
 	"github.com/taudaemon/taudaemon/daemon/sys/clip"
-	"github.com/taudaemon/taudaemon/daemon/sys/paste"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 )
 
 // FieldOwner is the field manager of everything that the operator writes.
@@ -231,7 +231,7 @@ func recordEvents(recorder events.EventRecorder, obj client.Object, lists ...[]s
 	const longest = 1024 // the API's limit of an Event's note
 	for _, list := range lists {
 		for _, n := range list {
-			n.Message = paste.Kubectl(n.Message, obj.GetName(), paste.Namespace(obj.GetNamespace()))
+			n.Message = suggest.Kubectl(n.Message, obj.GetName(), suggest.Namespace(obj.GetNamespace()))
 			recorder.Eventf(obj, nil, n.Type, n.Reason, n.Action, "%s", clip.Middle(n.Message, longest))
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
-	"github.com/taudaemon/taudaemon/daemon/sys/paste"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 )
 
 // Machine holds the settings that belong to the machine that runs an agent, and not to the agent.
@@ -87,7 +87,7 @@ func (m *Machine) Folders(id agentspec.Identity) (state, ledger string) {
 // commandFlags returns Config.CommandFlags for an agent of that namespace.
 func (m *Machine) commandFlags(namespace string) string {
 	if m.Admitted {
-		return paste.Join(paste.Namespace(namespace))
+		return suggest.Join(suggest.Namespace(namespace))
 	}
 	return m.CommandFlags
 }

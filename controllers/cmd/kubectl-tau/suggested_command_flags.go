@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/sys/paste"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 	"github.com/taudaemon/taudaemon/daemon/sys/usage"
 )
 
@@ -16,15 +16,15 @@ func completeAdvice(c *cobra.Command) {
 		if len(args) > 0 {
 			agent = args[0]
 		}
-		flags := []paste.Flag{paste.Namespace(c.Flag("namespace").Value.String())}
+		flags := []suggest.Flag{suggest.Namespace(c.Flag("namespace").Value.String())}
 		for _, name := range []string{"context", "cluster", "kubeconfig"} { // never a credential
-			flags = append(flags, paste.Flag{Name: "--" + name, Value: c.Flag(name).Value.String()})
+			flags = append(flags, suggest.Flag{Name: "--" + name, Value: c.Flag(name).Value.String()})
 		}
-		return paste.Kubectl(text, agent, flags...)
+		return suggest.Kubectl(text, agent, flags...)
 	})
 }
 
 // inNamespace adds an agent's namespace to the commands in a text about one of several agents.
 func inNamespace(text string, td *v1alpha1.TauDaemon) string {
-	return paste.Kubectl(text, td.Name, paste.Namespace(td.Namespace))
+	return suggest.Kubectl(text, td.Name, suggest.Namespace(td.Namespace))
 }

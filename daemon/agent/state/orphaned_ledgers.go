@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
-	"github.com/taudaemon/taudaemon/daemon/sys/paste"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 )
 
 // Stray is a ledger that may have been left behind: by an edit of the manifest's name, mode or
@@ -53,7 +53,7 @@ func (a *Agent) strayAdvice() string {
 	m, listed, err := manifest.Locate(a.Daemon.Manifest, config.Machine{})
 	isListed := err == nil && slices.Contains(listed, a.Identity)
 	if isListed && Canonical(Find(&m, a.Identity).Dir) == Canonical(a.Dir) {
-		return "start it again with taud run" + paste.Join(paste.Flag{Name: "--config", Value: a.Daemon.Manifest})
+		return "start it again with taud run" + suggest.Join(suggest.Flag{Name: "--config", Value: a.Daemon.Manifest})
 	}
 	return "start it again from a manifest with that name, mode and market. Keep " + a.Dir +
 		" in the data folder until the position is sold and its orders at the exchange are cancelled"

@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/portfolio"
-	"github.com/taudaemon/taudaemon/daemon/sys/paste"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 )
 
 func runCommand() *cobra.Command {
@@ -33,7 +33,7 @@ func runCommand() *cobra.Command {
 				ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
 				defer stop()
 			}
-			a.Machine.CommandFlags = paste.Join(agentFlags(c, c)...)
+			a.Machine.CommandFlags = suggest.Join(agentFlags(c, c)...)
 			o.Manifest = a.File
 			o.Token = pageToken()
 			err := portfolio.Run(ctx, a.Machine, o)

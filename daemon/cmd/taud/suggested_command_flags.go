@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/sys/paste"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 	"github.com/taudaemon/taudaemon/daemon/sys/usage"
 )
 
@@ -22,7 +22,7 @@ func completeAdvice(root *cobra.Command) {
 			continue
 		}
 		usage.RewriteMessages(c, true, func(text string, _ []string) string {
-			return paste.Taud(text, func(words []string) []paste.Flag {
+			return suggest.Taud(text, func(words []string) []suggest.Flag {
 				suggested, _, _ := root.Find(words) // For an unknown word it is root, which has no such flags.
 				return agentFlags(c, suggested)
 			})
@@ -32,10 +32,10 @@ func completeAdvice(root *cobra.Command) {
 
 // agentFlags returns the flags with which the user told c where its agents are, as far as the
 // suggested command takes them.
-func agentFlags(c, suggested *cobra.Command) (flags []paste.Flag) {
+func agentFlags(c, suggested *cobra.Command) (flags []suggest.Flag) {
 	for _, name := range []string{"agent", "config", "data-dir"} {
 		if c.Flags().Changed(name) && suggested.Flags().Lookup(name) != nil {
-			flags = append(flags, paste.Flag{Name: "--" + name, Value: c.Flag(name).Value.String()})
+			flags = append(flags, suggest.Flag{Name: "--" + name, Value: c.Flag(name).Value.String()})
 		}
 	}
 	return flags

@@ -1,10 +1,10 @@
-package paste_test
+package suggest_test
 
 import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/sys/paste"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 )
 
 // In these cases, ^ marks where the namespace belongs, and $ the context.
@@ -26,7 +26,7 @@ func TestKubectlAddsEachMissingFlagOnce(t *testing.T) {
 		got := strings.NewReplacer("^", "", "$", "").Replace(c)
 		want := strings.NewReplacer("^", " -n desk", "$", " --context 'my prod'").Replace(c)
 		for range 2 {
-			got = paste.Kubectl(got, "eth", paste.Namespace("desk"), paste.Flag{Name: "--context", Value: "my prod"})
+			got = suggest.Kubectl(got, "eth", suggest.Namespace("desk"), suggest.Flag{Name: "--context", Value: "my prod"})
 			if got != want {
 				t.Errorf("want %q, got %q", want, got)
 			}
@@ -35,14 +35,14 @@ func TestKubectlAddsEachMissingFlagOnce(t *testing.T) {
 }
 
 func TestTaudNeverChangesWhichAgentsACommandNames(t *testing.T) {
-	flags := func([]string) []paste.Flag { return []paste.Flag{{Name: "--agent", Value: "eth"}} }
+	flags := func([]string) []suggest.Flag { return []suggest.Flag{{Name: "--agent", Value: "eth"}} }
 	for text, want := range map[string]string{
 		"see taud why.":            "see taud why --agent eth.",
 		"taud flatten --agent btc": "taud flatten --agent btc",
 		"taud flatten --all.":      "taud flatten --all.",
 		"pod eth-taud runs":        "pod eth-taud runs",
 	} {
-		if got := paste.Taud(text, flags); got != want {
+		if got := suggest.Taud(text, flags); got != want {
 			t.Errorf("want %q, got %q", want, got)
 		}
 	}
