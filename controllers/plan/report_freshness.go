@@ -23,27 +23,27 @@ const LongestLease = 10 * time.Minute
 // the API server, the watch and the operator's work queue.
 const StaleSlack = 5 * time.Second
 
-// Verdict classifies the report on the Lease. Only ReportCurrent may be acted on.
-type Verdict string
+// ReportVerdict classifies the report on the Lease. Only ReportCurrent may be acted on.
+type ReportVerdict string
 
 const (
 	// ReportNone: there is no report of the current pod.
-	ReportNone Verdict = "None"
+	ReportNone ReportVerdict = "None"
 	// ReportUndecodable: the annotation cannot be decoded.
-	ReportUndecodable Verdict = "Undecodable"
+	ReportUndecodable ReportVerdict = "Undecodable"
 	// ReportOldPod: the report is from another pod than the current one.
-	ReportOldPod Verdict = "OldPod"
+	ReportOldPod ReportVerdict = "OldPod"
 	// ReportOldEpoch: the report is from an epoch that has ended.
-	ReportOldEpoch Verdict = "OldEpoch"
+	ReportOldEpoch ReportVerdict = "OldEpoch"
 	// ReportStale: the report is from the current pod, but too old.
-	ReportStale Verdict = "Stale"
+	ReportStale ReportVerdict = "Stale"
 	// ReportCurrent: the report is from the current pod, and recent enough.
-	ReportCurrent Verdict = "Current"
+	ReportCurrent ReportVerdict = "Current"
 )
 
 // ReportState is a report with the verdict on it.
 type ReportState struct {
-	Verdict Verdict
+	Verdict ReportVerdict
 	// Report is set only for Current and Stale. No other report may reach status.
 	Report *v1alpha1.Report
 	// Last is the report on the Lease, whichever pod made it, or nil.

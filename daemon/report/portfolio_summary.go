@@ -160,7 +160,7 @@ func (s *Status) Failure() string {
 }
 
 // Verdict returns whether the user must act, with times in the zone of now.
-func (s *Status) Verdict(now time.Time) status.Verdict { return status.Judge(s.situation(now)) }
+func (s *Status) Verdict(now time.Time) status.HealthVerdict { return status.Judge(s.situation(now)) }
 
 // FurtherBlocks returns the blocks of a ready agent that neither the verdict nor a problem
 // explains.

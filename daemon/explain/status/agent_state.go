@@ -26,7 +26,7 @@ func StateOf(r *v1alpha1.Report, n NotReady) v1alpha1.State {
 	return r.State()
 }
 
-// Topic is what a Verdict is about. No screen shows its name.
+// Topic is what a HealthVerdict is about. No screen shows its name.
 type Topic int
 
 // The topics. TopicOf has their meaning and their precedence.

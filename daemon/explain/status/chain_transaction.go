@@ -28,14 +28,24 @@ func Transaction(o *v1alpha1.UnresolvedOrder) string {
 }
 
 // transaction returns the verdict on an agent whose order on a chain is open.
-func (s *Situation) transaction() Verdict {
+func (s *Situation) transaction() HealthVerdict {
 	order := s.Report.UnresolvedOrder
 	if order.LastError != "" {
 		action := explain.Line(lookUpTransaction)
-		return Verdict{LevelBad, action, "A transaction is not confirmed", Transaction(order), ""}
+		return HealthVerdict{
+			Level:    LevelBad,
+			Action:   action,
+			Headline: "A transaction is not confirmed",
+			Text:     Transaction(order),
+		}
 	}
 	headlines := map[core.Side]string{core.Buy: "Buying", core.Sell: "Selling", core.Burn: "Burning"}
-	return Verdict{LevelOK, NothingToDo, headlines[core.Side(order.Side)], Transaction(order), ""}
+	return HealthVerdict{
+		Level:    LevelOK,
+		Action:   NothingToDo,
+		Headline: headlines[core.Side(order.Side)],
+		Text:     Transaction(order),
+	}
 }
 
 // Reorganized reports whether the agent is quarantined because the chain has changed a booked transaction.

@@ -24,7 +24,7 @@ type Agent struct {
 	// Market is BASE/QUOTE, or "".
 	Market string
 	// Verdict is zero if the daemon has no current report. The warnings are those of the report.
-	Verdict                       Verdict
+	Verdict                       HealthVerdict
 	LimitWarning, StrategyWarning string
 	// Told is what the row "cause" tells. Only Details repeats it.
 	Told Told

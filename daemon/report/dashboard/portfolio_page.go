@@ -71,7 +71,7 @@ type agentRow struct {
 	URL    string `json:"url"`
 	Name   string `json:"name"`
 	Market string `json:"market"`
-	status.Verdict
+	status.HealthVerdict
 	// Note names the stop of a position, or what the user must do.
 	Note string `json:"note"`
 	// Prices are those of the last 24 hours, as far as the agent's page has them.
@@ -101,9 +101,9 @@ func (a *portfolio) overview(now time.Time) *overview {
 	for i := range summary.Agents {
 		o.Agents = append(o.Agents, rowOf("."+a.members[i].Path+"/", &summary.Agents[i], now))
 	}
-	o.Verdict = verdictOfAll(o.Agents)
+	o.HealthVerdict = verdictOfAll(o.Agents)
 	if a.missing != nil {
-		o.Verdict = status.Verdict{
+		o.HealthVerdict = status.HealthVerdict{
 			Level:    status.LevelBad,
 			Action:   "Correct the file",
 			Headline: "Not all agents are running",
@@ -124,12 +124,12 @@ func rowOf(url string, row *report.Row, now time.Time) agentRow {
 	u := explain.UnitsOf(row.Market)
 	own := moneyOf(new(report.Summarize([]report.Status{row.Status})), now)
 	out := agentRow{
-		URL:     url,
-		Name:    row.Name,
-		Market:  cmp.Or(row.Market, row.Name),
-		Verdict: verdictOf(&row.Status, now),
-		Cells:   []fact{priceFact(u, &row.Status, now), openTrade(u, row), own.Facts[0], own.Facts[1]},
-		Daily:   bar{Text: v1alpha1.QuantityUnknown},
+		URL:           url,
+		Name:          row.Name,
+		Market:        cmp.Or(row.Market, row.Name),
+		HealthVerdict: verdictOf(&row.Status, now),
+		Cells:         []fact{priceFact(u, &row.Status, now), openTrade(u, row), own.Facts[0], own.Facts[1]},
+		Daily:         bar{Text: v1alpha1.QuantityUnknown},
 	}
 	for i := range out.Cells {
 		out.Cells[i].Value = u.Bare(out.Cells[i].Value)
@@ -156,7 +156,7 @@ func rowOf(url string, row *report.Row, now time.Time) agentRow {
 }
 
 // verdictOfAll counts the markets at each level, and gives the verdict on the most urgent one.
-func verdictOfAll(agents []agentRow) (all status.Verdict) {
+func verdictOfAll(agents []agentRow) (all status.HealthVerdict) {
 	var counts []string
 	for _, group := range []struct {
 		level     status.Level
@@ -180,7 +180,7 @@ func verdictOfAll(agents []agentRow) (all status.Verdict) {
 			verb = group.many
 		}
 		if counts == nil {
-			all = rows[0].Verdict
+			all = rows[0].HealthVerdict
 			// One market's amounts would seem to contradict the sums beside them.
 			if !all.MustAct() && all.Level != status.LevelWarn {
 				all.Text = ""
