@@ -82,7 +82,7 @@ func (d *daemon) refuseSources(err error) error {
 }
 
 // noteSources keeps the manifest once its sources are accepted, and ends the run if they are rejected.
-func (d *daemon) noteSources(s loop.Status) {
+func (d *daemon) noteSources(s loop.RunStatus) {
 	switch {
 	case !s.SourcesUnconfirmed && s.WrongSources == nil:
 		d.keepManifest(d.manifest)

@@ -28,12 +28,12 @@ type SlowGate interface {
 	Gate
 	// Prepare runs on the loop's goroutine just before a tick, and sets its own deadlines. It is never
 	// called while a position is held or an order may be open, so no exit waits for it.
-	Prepare(ctx context.Context, s Status)
+	Prepare(ctx context.Context, s RunStatus)
 	// RetryAt returns the earliest time, on Clock.Boot, at which a Prepare that has failed or was
 	// skipped may be retried, or Never.
 	RetryAt() time.Duration
 	// Retry repeats such a Prepare between ticks. The same rules apply as for Prepare.
-	Retry(ctx context.Context, s Status)
+	Retry(ctx context.Context, s RunStatus)
 }
 
 // gatePause is the minimum time from a tick or a Retry to the next Retry. With a shorter tick
@@ -106,11 +106,11 @@ func (l *Loop) blocks(policy riskpolicy.Copy, c *v1alpha1.Commands) (all []core.
 }
 
 // CommandWaits reports whether a command waits for the loop. Call it on the loop's goroutine.
-func (s Status) CommandWaits() bool { return s.loop != nil && s.loop.commandsWait() }
+func (s RunStatus) CommandWaits() bool { return s.loop != nil && s.loop.commandsWait() }
 
-// CurrentBlocks returns the reasons not to buy that a tick would find now. Status.Blocks is from
-// the last tick, which may be hours old.
-func (s Status) CurrentBlocks() []core.Block {
+// CurrentBlocks returns the reasons not to buy that a tick would find now. RunStatus.Blocks is
+// from the last tick, which may be hours old.
+func (s RunStatus) CurrentBlocks() []core.Block {
 	l := s.loop
 	if l == nil {
 		return s.Blocks

@@ -42,7 +42,7 @@ type Dependencies struct {
 
 // Dependencies returns the result of the latest requests, ticks and probes. Call it on the loop's
 // goroutine.
-func (s Status) Dependencies() (d Dependencies) {
+func (s RunStatus) Dependencies() (d Dependencies) {
 	l := s.loop
 	if l == nil || l.Executor == nil {
 		return d

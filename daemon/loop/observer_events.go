@@ -18,9 +18,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// Status is the loop's current state. It is valid until the loop continues, and must not be
+// RunStatus is the loop's current state. It is valid until the loop continues, and must not be
 // modified.
-type Status struct {
+type RunStatus struct {
 	State *core.State
 	// Boot is the current boot record.
 	Boot *core.Boot
@@ -59,25 +59,25 @@ type Status struct {
 	// Strategy says whether the user's strategy responds.
 	Strategy proposal.Health
 	// Policy is nil without Deps.Policy.
-	Policy *riskpolicy.Status
+	Policy *riskpolicy.Compliance
 
 	loop *Loop
 }
 
 // PnL returns the PnL at the latest price, and is the source for every display. Until this process
 // has read a price, it uses the ledger's last price.
-func (s *Status) PnL() (core.PnL, error) {
+func (s *RunStatus) PnL() (core.PnL, error) {
 	return s.State.PnL(cmp.Or(s.Price.Price, s.State.LastPrice))
 }
 
 // PausedByRecovery reports whether the pause in force is known to have begun with a lost or restored ledger.
-func (s *Status) PausedByRecovery() bool {
+func (s *RunStatus) PausedByRecovery() bool {
 	return s.loop != nil && s.loop.recoveryPause != "" && s.loop.recoveryPause == s.State.Incident()
 }
 
 // NextCandle returns the close time of the strategy's next candle. It is zero if the strategy uses
 // no exchange candles, or has not received one yet.
-func (s *Status) NextCandle() time.Time {
+func (s *RunStatus) NextCandle() time.Time {
 	if s.loop == nil || s.loop.Candles == nil || s.State.Strategy.CandleMS == 0 {
 		return time.Time{}
 	}
@@ -89,8 +89,8 @@ func (s *Status) NextCandle() time.Time {
 // the event and the structs that it points to, so an observer copies those that it keeps: Obs with
 // Clone.
 type TickEvent struct {
-	// Status is the state after the tick's order.
-	Status
+	// RunStatus is the state after the tick's order.
+	RunStatus
 	Obs      *core.Observation
 	Verdicts core.Verdicts
 	Decision *core.Decision
@@ -115,12 +115,12 @@ type Observer struct {
 	// Tick is called at the end of every tick.
 	Tick func(*TickEvent)
 	// Idle is called between ticks: at each heartbeat, after an order, and when a command changes.
-	Idle func(Status)
+	Idle func(RunStatus)
 }
 
 // Status returns the current state. It must not be called concurrently with Run or Drive.
-func (l *Loop) Status() Status {
-	s := Status{
+func (l *Loop) Status() RunStatus {
+	s := RunStatus{
 		State:   &l.state,
 		Boot:    &l.boot,
 		Step:    l.due.step,
@@ -164,7 +164,7 @@ func (l *Loop) emit(obs *core.Observation, d *core.Decision, took time.Duration)
 	}
 	l.Leadership.Progress()
 	e := &l.last
-	e.Status = l.Status()
+	e.RunStatus = l.Status()
 	e.Obs = obs
 	e.Decision = d
 	e.Took = took
@@ -175,9 +175,9 @@ func (l *Loop) emit(obs *core.Observation, d *core.Decision, took time.Duration)
 	}
 }
 
-// NowMS returns the Unix time in milliseconds on the clock of the loop's ticks. It is 0 for a Status that no
+// NowMS returns the Unix time in milliseconds on the clock of the loop's ticks. It is 0 for a RunStatus that no
 // loop has made.
-func (s *Status) NowMS() int64 {
+func (s *RunStatus) NowMS() int64 {
 	if s.loop == nil {
 		return 0
 	}
@@ -228,7 +228,7 @@ func (l *Loop) heartbeat() {
 }
 
 // OrderEnded is execution.Executor.OrderEnded. Call it on the loop's goroutine.
-func (s Status) OrderEnded(id string) bool {
+func (s RunStatus) OrderEnded(id string) bool {
 	return s.loop != nil && s.loop.Executor != nil && s.loop.Executor.OrderEnded(id)
 }
 

@@ -197,7 +197,7 @@ func newScriptedRun(t *testing.T, spec string) *scriptedRun {
 	}
 	a.Observers = []loop.Observer{{
 		Tick:    r.noteTick,
-		Idle:    func(loop.Status) { r.noteStatus() },
+		Idle:    func(loop.RunStatus) { r.noteStatus() },
 		Outcome: func(o venue.Order, _ *core.Outcome) { r.note("trades", fmt.Sprint(o.Side, " ", o.Reason)) },
 	}}
 	return r

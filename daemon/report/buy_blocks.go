@@ -23,7 +23,7 @@ var blockKinds = map[fault.BlockKind]v1alpha1.BlockKind{
 
 // blocks returns the reasons why the agent may not buy. It takes the losses and the preflight and
 // policy findings from report.
-func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1alpha1.Block) {
+func (r *Reporter) blocks(status loop.RunStatus, report *v1alpha1.Report) (all []v1alpha1.Block) {
 	obs := *r.last.record.Obs
 	obs.Blocks = status.CurrentBlocks()
 	// The user may have resumed since the last tick, so only the state counts for their flatten.
@@ -93,7 +93,7 @@ func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1
 
 // describeCooldown says when the cooldown ends. It returns "" if ticks are so frequent that their count is
 // exact enough.
-func describeCooldown(status loop.Status, u explain.Units, now time.Time) string {
+func describeCooldown(status loop.RunStatus, u explain.Units, now time.Time) string {
 	const ends = "the cooldown after the last sale ends at "
 	ticks := status.State.TicksUntilBuy(&status.Boot.Params)
 	switch end := regularTick(status, ticks); {
@@ -107,7 +107,7 @@ func describeCooldown(status loop.Status, u explain.Units, now time.Time) string
 }
 
 // regularTick returns when the nth regular tick from now is due.
-func regularTick(status loop.Status, n uint64) time.Time {
+func regularTick(status loop.RunStatus, n uint64) time.Time {
 	interval := status.Boot.IntervalMS
 	start := status.State.RegularMS
 	if status.Boot.OnCloses && interval > 0 {

@@ -15,7 +15,7 @@ import (
 
 // chainChecks returns the checks of all that a swap depends on, the worst first. Each waits for a second
 // probe, because a node's single wrong response is no problem.
-func chainChecks(status loop.Status, found venue.Obstacles) []check {
+func chainChecks(status loop.RunStatus, found venue.Obstacles) []check {
 	checks := []check{
 		{code: fault.NodeUnavailable, detail: found.Node, age: found.NodeFor},
 		{code: reason.CoinsMissing, detail: found.Coins},
@@ -32,7 +32,7 @@ func chainChecks(status loop.Status, found venue.Obstacles) []check {
 }
 
 // poolBelowMarket describes a pool that pays less than any sale of the position accepts, or returns "".
-func poolBelowMarket(status loop.Status) string {
+func poolBelowMarket(status loop.RunStatus) string {
 	p := &status.Boot.Params
 	mark := status.Mark
 	limit, err := guard.LimitBelow(mark.Price, status.State.ForcedSlippageBps(p))

@@ -11,7 +11,7 @@ import (
 
 // latestPrice returns the price to show at the Unix time ms. Without a position, the loop may read
 // no price for a day, so the streams stand in. No decision and no record uses their price.
-func (r *Reporter) latestPrice(status loop.Status, ms int64) (read Price) {
+func (r *Reporter) latestPrice(status loop.RunStatus, ms int64) (read Price) {
 	if latest := status.Price; latest.Price > 0 {
 		read = Price{Value: latest.Price.String(), Time: time.UnixMilli(latest.MS).UTC()}
 	}

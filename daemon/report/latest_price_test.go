@@ -35,7 +35,7 @@ func TestPriceFollowsTheStreamsOnlyWithoutAPosition(t *testing.T) {
 		{"a silent stream keeps its time", 1000, 9000, 0, false, "101 at 05"},
 		{"a later tick", 8000, 9000, 0, false, "100 at 08"},
 	} {
-		status := loop.Status{Boot: boot, State: &core.State{}, SourcesUnconfirmed: step.unconfirmed}
+		status := loop.RunStatus{Boot: boot, State: &core.State{}, SourcesUnconfirmed: step.unconfirmed}
 		status.Price = watch.Mark{Price: 100 * fixed.One, MS: step.readMS}
 		status.State.Position.Qty = step.held
 		price := r.latestPrice(status, step.ms)

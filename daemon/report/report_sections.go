@@ -55,7 +55,7 @@ func ExchangeStop(p *core.Params, s *core.State) *v1alpha1.ExchangeStopReport {
 }
 
 // BuyRequest returns the report of the buy that waits for approval, or nil.
-func BuyRequest(status loop.Status) *v1alpha1.BuyRequest {
+func BuyRequest(status loop.RunStatus) *v1alpha1.BuyRequest {
 	r := status.Request
 	if r == nil {
 		return nil
@@ -150,7 +150,7 @@ func quarantineReport(q core.Quarantine) v1alpha1.QuarantineReport {
 }
 
 // Position returns the report of the position, without the amounts that need a tick.
-func Position(status loop.Status) v1alpha1.PositionReport {
+func Position(status loop.RunStatus) v1alpha1.PositionReport {
 	s := status.State
 	p := v1alpha1.PositionReport{
 		Quantity:    s.Position.Qty.String(),
@@ -184,7 +184,7 @@ func stopPrice(p *core.Params, s *core.State) string {
 }
 
 // Mark returns the report of the position's mark.
-func Mark(status loop.Status) (m v1alpha1.MarkReport) {
+func Mark(status loop.RunStatus) (m v1alpha1.MarkReport) {
 	if mark := status.Mark; mark.Price > 0 {
 		m.Price = mark.Price.String()
 	}

@@ -26,7 +26,7 @@ func TestPositionsReportHasOnlyWhatApplies(t *testing.T) {
 		"an exit": {core.State{Position: held, Exit: reason.StopLoss}, 5000,
 			report{Quantity: "1", Cost: "5", EntryTick: 3, ExitPending: true}},
 	} {
-		s := loop.Status{State: &c.state, Boot: &core.Boot{}, StopConfirmed: time.Unix(7, 0)}
+		s := loop.RunStatus{State: &c.state, Boot: &core.Boot{}, StopConfirmed: time.Unix(7, 0)}
 		s.Boot.Params.StopWaitMS = c.stopWaitMS
 		c.want.RealizedPnL = "0"
 		c.want.Burned = "0"

@@ -9,7 +9,7 @@ import (
 
 // policyReport returns the RiskPolicy that is in force, or nil if none can apply to the agent. A
 // change appears only once it is recorded, so after a report of a kill switch nothing is bought.
-func policyReport(status loop.Status) *v1alpha1.PolicyReport {
+func policyReport(status loop.RunStatus) *v1alpha1.PolicyReport {
 	if status.Policy == nil {
 		return nil
 	}

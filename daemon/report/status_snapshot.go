@@ -19,7 +19,7 @@ type Snapshot struct {
 	// is zero if it is unknown.
 	Price  Price
 	Equity string
-	// NextCandle is loop.Status.NextCandle.
+	// NextCandle is loop.RunStatus.NextCandle.
 	NextCandle time.Time
 	// NextTick is when the next regular tick is due.
 	NextTick time.Time

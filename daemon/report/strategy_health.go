@@ -33,7 +33,7 @@ func (r *Reporter) NoteStrategyProbe(err error) { r.strategyProbe.Store(new(erro
 func (r *Reporter) NoteCandleProbe(err error) { r.candleProbe.Store(new(errorText(err))) }
 
 // strategyHealth returns the strategy's health. Its error also says if an edit may be the cause.
-func strategyHealth(status *loop.Status) proposal.Health {
+func strategyHealth(status *loop.RunStatus) proposal.Health {
 	h := status.Strategy
 	if h.Error != "" && !h.Responded && status.State.Strategy.Edited(&status.Boot.Params) {
 		h.Error = editedStrategy + "; " + h.Error
@@ -42,7 +42,7 @@ func strategyHealth(status *loop.Status) proposal.Health {
 }
 
 // addStrategy adds the strategy's health to a report that has its problems.
-func (r *Reporter) addStrategy(out *v1alpha1.Report, status *loop.Status) {
+func (r *Reporter) addStrategy(out *v1alpha1.Report, status *loop.RunStatus) {
 	h := strategyHealth(status)
 	p := &status.Boot.Params
 	out.StrategyStarting = h.Condition == proposal.Starting

@@ -29,7 +29,7 @@ func hasCode(all []core.Anomaly, code core.Code) bool {
 
 // IgnoredBid returns the venue's bid if it is too low to be used as the mark (below the floor), and
 // otherwise 0. It is always 0 for a Uniswap pool, where the market price takes precedence.
-func IgnoredBid(s loop.Status) fixed.Value {
+func IgnoredBid(s loop.RunStatus) fixed.Value {
 	if s.Mark.Bid >= s.Mark.Price || s.Boot.Params.Pool {
 		return 0
 	}

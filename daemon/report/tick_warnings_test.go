@@ -43,9 +43,9 @@ func TestWarningIsLoggedOnceAndCountedAtEachTick(t *testing.T) {
 				funcr.New(func(_, line string) { log.WriteString(line) }, funcr.Options{}))
 			r.Preflight = func() (preflight.Result, bool) { return nil, false }
 			e := &loop.TickEvent{
-				Status:   loop.Status{State: &core.State{}, Boot: &core.Boot{}},
-				Obs:      &core.Observation{},
-				Decision: &core.Decision{Healthy: true},
+				RunStatus: loop.RunStatus{State: &core.State{}, Boot: &core.Boot{}},
+				Obs:       &core.Observation{},
+				Decision:  &core.Decision{Healthy: true},
 			}
 			e.Decision.Facts.Fresh.OK = c.fresh
 			e.Decision.Facts.Warnings = c.warnings
@@ -55,7 +55,7 @@ func TestWarningIsLoggedOnceAndCountedAtEachTick(t *testing.T) {
 			if n := strings.Count(log.String(), string(c.code)); n != 1 {
 				t.Errorf("expected %s once in the log, found %s", c.code, &log)
 			}
-			got := r.Report(e.Status, v1alpha1.PhaseRunning)
+			got := r.Report(e.RunStatus, v1alpha1.PhaseRunning)
 			if got.Healthy != c.healthy || (got.Anomaly == nil) != c.healthy {
 				t.Errorf("expected healthy to be %t, found %t and %+v", c.healthy, got.Healthy, got.Anomaly)
 			}
@@ -79,9 +79,9 @@ func TestTerminalGetsWarningsInSentences(t *testing.T) {
 	r := NewReporter(start(t), lease.NewUnfenced(1), emptyLedger{}, &core.State{}, logging.NewText(&screen, nil))
 	r.Preflight = func() (preflight.Result, bool) { return nil, false }
 	e := &loop.TickEvent{
-		Status:   loop.Status{State: &core.State{Cash: 900 * fixed.One}, Boot: &core.Boot{Symbol: "ETH/USD"}},
-		Obs:      &core.Observation{},
-		Decision: &core.Decision{Facts: core.Facts{BuyQty: fixed.One, Price: 2000 * fixed.One}},
+		RunStatus: loop.RunStatus{State: &core.State{Cash: 900 * fixed.One}, Boot: &core.Boot{Symbol: "ETH/USD"}},
+		Obs:       &core.Observation{},
+		Decision:  &core.Decision{Facts: core.Facts{BuyQty: fixed.One, Price: 2000 * fixed.One}},
 	}
 	r.Tick(e)
 	e.Decision.Facts.Fresh.OK = true
@@ -104,10 +104,10 @@ func TestLastingOutageGetsNoAllClear(t *testing.T) {
 	var screen strings.Builder
 	r := NewReporter(start(t), lease.NewUnfenced(1), emptyLedger{}, &core.State{}, logging.NewText(&screen, nil))
 	r.Preflight = func() (preflight.Result, bool) { return nil, false }
-	s := loop.Status{State: &core.State{}, Boot: &core.Boot{}}
+	s := loop.RunStatus{State: &core.State{}, Boot: &core.Boot{}}
 	for _, anomalies := range [][]core.Anomaly{nil, {{Code: core.OracleStale}}, nil} {
 		s.State.Quarantine.Active = anomalies != nil
-		r.Tick(&loop.TickEvent{Status: s, Obs: &core.Observation{}, Decision: &core.Decision{Anomalies: anomalies}})
+		r.Tick(&loop.TickEvent{RunStatus: s, Obs: &core.Observation{}, Decision: &core.Decision{Anomalies: anomalies}})
 	}
 	const want = "The quarantine has ended. The agent has no fresh price, and buys nothing until it has one.\n"
 	if got := screen.String(); strings.Contains(got, "is over") || !strings.Contains(got, want) {
@@ -118,14 +118,14 @@ func TestLastingOutageGetsNoAllClear(t *testing.T) {
 func TestDrawdownQuarantineNamesItsSetting(t *testing.T) {
 	r := NewReporter(start(t), lease.NewUnfenced(1), emptyLedger{}, &core.State{}, logr.Discard())
 	r.Preflight = func() (preflight.Result, bool) { return nil, false }
-	s := loop.Status{State: &core.State{}, Boot: &core.Boot{}}
+	s := loop.RunStatus{State: &core.State{}, Boot: &core.Boot{}}
 	s.Boot.Params.Risk.MaxDrawdownBps = 500
 	for code, want := range map[core.Code]string{
 		core.RiskHalted:    "the agent is quarantined (the drawdown limit is reached; risk.maxDrawdownBps is 500)",
 		core.LedgerDamaged: "the agent is quarantined (the ledger is corrupted on disk)",
 	} {
 		s.State.Quarantine = core.Quarantine{Active: true, Reason: code}
-		r.Tick(&loop.TickEvent{Status: s, Obs: &core.Observation{}, Decision: &core.Decision{}})
+		r.Tick(&loop.TickEvent{RunStatus: s, Obs: &core.Observation{}, Decision: &core.Decision{}})
 		if got := r.Report(s, v1alpha1.PhaseRunning).Blocks[0].Message; got != want {
 			t.Errorf("expected %q, found %q", want, got)
 		}
@@ -134,7 +134,7 @@ func TestDrawdownQuarantineNamesItsSetting(t *testing.T) {
 
 func TestReportShowsWhatGuardsAPosition(t *testing.T) {
 	const one = fixed.One
-	s := loop.Status{State: &core.State{Position: core.Position{Qty: one, Entry: 2000 * one}}, Boot: &core.Boot{}}
+	s := loop.RunStatus{State: &core.State{Position: core.Position{Qty: one, Entry: 2000 * one}}, Boot: &core.Boot{}}
 	p := &s.Boot.Params
 	p.StopStepBps = 100
 	if stop := ExchangeStop(p, s.State); stop != nil {
@@ -187,8 +187,8 @@ func TestStatusNamesTheStreamsThatAreDown(t *testing.T) {
 func TestLastDecisionSaysThatItsPositionIsClosed(t *testing.T) {
 	r := NewReporter(start(t), lease.NewUnfenced(1), emptyLedger{}, &core.State{}, logr.Discard())
 	r.Preflight = func() (preflight.Result, bool) { return nil, false }
-	s := loop.Status{State: &core.State{}, Boot: &core.Boot{}}
-	r.Tick(&loop.TickEvent{Status: s, Obs: &core.Observation{}, Decision: &core.Decision{}})
+	s := loop.RunStatus{State: &core.State{}, Boot: &core.Boot{}}
+	r.Tick(&loop.TickEvent{RunStatus: s, Obs: &core.Observation{}, Decision: &core.Decision{}})
 	s.Step = &core.Step{Position: fixed.One, Exit: reason.StopLoss}
 	for held, closed := range map[fixed.Value]bool{0: true, fixed.One: false} {
 		s.State.Position.Qty = held

@@ -32,7 +32,7 @@ func TestListingProblem(t *testing.T) {
 	} {
 		var r Reporter
 		r.NoteListing(c.found)
-		status := loop.Status{State: &core.State{}}
+		status := loop.RunStatus{State: &core.State{}}
 		status.State.Position.Qty = c.held
 		if got := r.listingCheck(&status, &c.deps); got.present() != c.want {
 			t.Errorf("%s: want present=%v, got %+v", name, c.want, got)

@@ -97,7 +97,7 @@ func (p *Preflight) noteTick(e *loop.TickEvent) {
 }
 
 // Prepare runs the preflight before a tick, if it is due.
-func (p *Preflight) Prepare(ctx context.Context, s loop.Status) {
+func (p *Preflight) Prepare(ctx context.Context, s loop.RunStatus) {
 	defer p.awaitRoom(ctx, false) // the tick may buy
 	if !p.required || p.passed || p.deps.Clock.Boot() < p.retryAt {
 		return
@@ -118,7 +118,7 @@ func (p *Preflight) RetryAt() time.Duration {
 }
 
 // Retry runs the preflight, even if the last tick saw an outage, because the outage may be over.
-func (p *Preflight) Retry(ctx context.Context, s loop.Status) {
+func (p *Preflight) Retry(ctx context.Context, s loop.RunStatus) {
 	deps := p.deps
 	if deps.Leadership.Margin() <= 0 || deps.Leadership.Commands().Halt != "" {
 		// Make no request without the Lease or during a halt: another daemon may be using the API

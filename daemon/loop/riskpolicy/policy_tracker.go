@@ -45,9 +45,9 @@ type Source interface {
 	Changed() <-chan struct{}
 }
 
-// Status describes whether an agent that is subject to a RiskPolicy can read it, and complies with
-// it.
-type Status struct {
+// Compliance describes whether an agent that is subject to a RiskPolicy can read it, and complies
+// with it.
+type Compliance struct {
 	// Unreadable is set while there is no valid copy. Err is why the latest read failed, or nil.
 	Unreadable bool
 	Err        error
@@ -128,10 +128,10 @@ func (t *Tracker) BuyTime() time.Duration {
 
 // Status describes the most recently read copy of the RiskPolicy. It returns nil if no policy
 // applies to the agent, and no kill switch is latched.
-func (t *Tracker) Status() *Status {
+func (t *Tracker) Status() *Compliance {
 	c := t.Latest()
 	if !t.binds(c) && t.State.Switch.Position == "" {
 		return nil
 	}
-	return &Status{Unreadable: t.Unreadable(c), Err: c.Err, Violation: c.Violation}
+	return &Compliance{Unreadable: t.Unreadable(c), Err: c.Err, Violation: c.Violation}
 }

@@ -55,7 +55,7 @@ func (n *Notifier) announceLapse(r *core.BuyRequest, ms int64) {
 // announceRequest announces a new request for approval, and one that has lapsed. A strategy could flood
 // the owner with requests, so a new one is announced only after the previous one is answered, is lost or
 // would have expired.
-func (n *Notifier) announceRequest(s loop.Status, ms int64) {
+func (n *Notifier) announceRequest(s loop.RunStatus, ms int64) {
 	before := n.request
 	now := s.Request
 	n.request = now
@@ -89,7 +89,7 @@ func (n *Notifier) announceRequest(s loop.Status, ms int64) {
 
 // describeRequest asks for an approval. A lock screen shows the first line, which ends with the
 // strategy's text.
-func (n *Notifier) describeRequest(s loop.Status, ms int64) Notification {
+func (n *Notifier) describeRequest(s loop.RunStatus, ms int64) Notification {
 	r := s.Request
 	value, _ := r.Qty.Mul(r.Ask, fixed.Floor) // core has sized the buy without an overflow
 	m := Notification{

@@ -304,7 +304,7 @@ func (n *Notifier) announceRules(all []rules.Verdict, now time.Time) {
 
 // announceDay sends the summary of a UTC day at the first tick of a later day. The current day is
 // recovered from the ledger, so a restart does not repeat the summary.
-func (n *Notifier) announceDay(s loop.Status, r *v1alpha1.Report) {
+func (n *Notifier) announceDay(s loop.RunStatus, r *v1alpha1.Report) {
 	if n.last.Tick == 0 || s.State.DayStart.Day <= n.last.DayStart.Day {
 		return
 	}

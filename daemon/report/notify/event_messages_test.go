@@ -64,7 +64,7 @@ func (r recorder) fill(side core.Side, why reason.Code, fills ...core.Fill) {
 
 func (r recorder) see(s core.State) {
 	boot := &core.Boot{}
-	r.Observe(loop.Status{State: &s, Boot: boot}, &v1alpha1.Report{})
+	r.Observe(loop.RunStatus{State: &s, Boot: boot}, &v1alpha1.Report{})
 }
 
 func at(qty, price string) core.Fill {
@@ -98,7 +98,7 @@ func TestMissedBuyIsAnnouncedWithoutAFlood(t *testing.T) {
 		{quietTime, "inbox", "0", loop.MissedBuy{Tries: 1},
 			[]string{"Gave up a buy after one try, and bought nothing. No order reached the exchange."}},
 	} {
-		e := loop.TickEvent{Status: loop.Status{State: new(held(step.held)), Boot: &core.Boot{}}}
+		e := loop.TickEvent{RunStatus: loop.RunStatus{State: new(held(step.held)), Boot: &core.Boot{}}}
 		e.MissedBuy = step.missed
 		e.Boot.Params.Strategy.Kind = step.kind
 		e.Boot.Params.Costs.SlippageBps = 10
@@ -133,7 +133,7 @@ func TestOnTradeGetsOnlyTradesAndBurnsInTheirOrder(t *testing.T) {
 
 func TestSaleAfterSilenceIsNotCreditedToTheStrategy(t *testing.T) {
 	r := newRecorder(t)
-	e := loop.TickEvent{Status: loop.Status{State: &core.State{}}, Obs: &core.Observation{}, Decision: &core.Decision{}}
+	e := loop.TickEvent{RunStatus: loop.RunStatus{State: &core.State{}}, Obs: &core.Observation{}, Decision: &core.Decision{}}
 	for why, want := range map[reason.Code]string{
 		"":                    "the strategy asked to sell",
 		reason.StrategySilent: "the strategy missed too many responses in a row",
@@ -189,7 +189,7 @@ func TestRequestIsAnnouncedOnceAndSoIsAnApprovalThatLapses(t *testing.T) {
 	const expires = 1_700_000_000_000
 	var ms int64
 	see := func(s core.State, id string, approved bool) {
-		status := loop.Status{State: &s, Boot: boot}
+		status := loop.RunStatus{State: &s, Boot: boot}
 		if id != "" {
 			status.Request = &core.BuyRequest{
 				ID:       id,
@@ -300,8 +300,8 @@ func TestRuleIsAnnouncedByNameAndIsAProblemOnlyIfItIsBlind(t *testing.T) {
 	const fired = "Not buying, because rule two-losses fired at 1970-01-01 00:00 UTC " +
 		"and lasts until 1970-01-01 01:00 UTC."
 	decision := &core.Decision{Facts: core.Facts{Rules: []rules.Verdict{losses}}}
-	status := loop.Status{State: &core.State{}}
-	r.Observer().Tick(&loop.TickEvent{Obs: &core.Observation{}, Status: status, Decision: decision})
+	status := loop.RunStatus{State: &core.State{}}
+	r.Observer().Tick(&loop.TickEvent{Obs: &core.Observation{}, RunStatus: status, Decision: decision})
 	r.expect(fired)
 
 	r = newRecorder(t)
@@ -453,10 +453,10 @@ func TestProblems(t *testing.T) {
 }
 
 // asking returns the status of an agent that requests approval for a long with that reason.
-func asking(r *core.BuyRequest, why string) loop.Status {
+func asking(r *core.BuyRequest, why string) loop.RunStatus {
 	s := &core.State{}
 	s.Strategy.Long = &core.PendingLong{Proposal: core.Proposal{Why: why}, Phase: core.AwaitingApproval}
-	return loop.Status{State: s, Boot: &core.Boot{}, Request: r}
+	return loop.RunStatus{State: s, Boot: &core.Boot{}, Request: r}
 }
 
 func TestStrategysReasonEndsTheFirstLine(t *testing.T) {
@@ -541,7 +541,7 @@ func TestDeniedShareAndExpiredLongAreAnnouncedOnce(t *testing.T) {
 	r := newRecorder(t)
 	tick := func(s core.State, f core.Facts) {
 		r.Observer().Tick(&loop.TickEvent{
-			Status: loop.Status{State: &s}, Obs: &core.Observation{}, Decision: &core.Decision{Facts: f},
+			RunStatus: loop.RunStatus{State: &s}, Obs: &core.Observation{}, Decision: &core.Decision{Facts: f},
 		})
 	}
 	denied := core.Facts{PartialExit: core.PartialExit{KeepShare: fixed.One / 2, Denied: reason.PartTooSmall}}

@@ -50,7 +50,7 @@ type ownCoins struct {
 // announceManualSale names flatten --keep-coins once per position, if the owner's own coins have shrunk
 // by the position's size, give or take a tenth. The agent can't tell whose coins the owner meant to
 // sell, so it goes on guarding a position that the owner may believe closed.
-func (n *Notifier) announceManualSale(status loop.Status) {
+func (n *Notifier) announceManualSale(status loop.RunStatus) {
 	s := status.State
 	held := s.Position.Qty
 	own := &n.ownCoins
@@ -80,7 +80,7 @@ func (n *Notifier) announceManualSale(status loop.Status) {
 
 // ownersBalance returns the account's latest known balance beyond the position. A step that replaces a
 // cancelled stop has read the balance since the last tick, and the next tick may be a day away.
-func ownersBalance(status loop.Status) fixed.Value {
+func ownersBalance(status loop.RunStatus) fixed.Value {
 	if step := status.Step; step != nil && step.Act != nil && step.Act.Trigger > 0 {
 		if a := step.Obs.Account; a != nil && a.Err == "" && !a.Assumed && a.Base >= step.Position {
 			return a.Total() - step.Position

@@ -55,7 +55,7 @@ func TestOwnCoinsThatShrinkByThePositionGetOneMessage(t *testing.T) {
 		Act:      &core.Action{Trigger: fixed.One},
 		Obs:      &core.StepObservation{Account: &core.Account{Base: 5 * fixed.One}},
 	}
-	r.Observe(loop.Status{State: &s, Boot: &core.Boot{}, Step: newStop}, &v1alpha1.Report{})
+	r.Observe(loop.RunStatus{State: &s, Boot: &core.Boot{}, Step: newStop}, &v1alpha1.Report{})
 	r.expect(hint)
 }
 

@@ -11,8 +11,8 @@ import (
 )
 
 func flatTick(d core.Decision, pushed ...core.Proposal) *loop.TickEvent {
-	status := loop.Status{State: &core.State{}, Boot: &core.Boot{}}
-	return &loop.TickEvent{Status: status, Obs: &core.Observation{Pushed: pushed}, Decision: &d}
+	status := loop.RunStatus{State: &core.State{}, Boot: &core.Boot{}}
+	return &loop.TickEvent{RunStatus: status, Obs: &core.Observation{Pushed: pushed}, Decision: &d}
 }
 
 func TestDeniedLongIsAnnouncedUnlessItsSenderKeepsRepeatingIt(t *testing.T) {
@@ -65,7 +65,7 @@ func TestLostRequestForApprovalIsAnnounced(t *testing.T) {
 			}
 			e := flatTick(c.tick)
 			r.noteLostRequest(e)
-			r.announceRequest(e.Status, c.ms)
+			r.announceRequest(e.RunStatus, c.ms)
 			r.expect(c.want...)
 		})
 	}

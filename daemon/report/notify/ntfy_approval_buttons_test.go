@@ -131,7 +131,7 @@ func TestButtonOfAWithdrawnRequestAnnouncesTheOpenOne(t *testing.T) {
 		n.receivers[0].client.Transport = server
 		see := func(id string) {
 			request := &core.BuyRequest{ID: id, Expires: 600_000}
-			n.Observe(loop.Status{State: &core.State{}, Boot: boot, Request: request}, &v1alpha1.Report{})
+			n.Observe(loop.RunStatus{State: &core.State{}, Boot: boot, Request: request}, &v1alpha1.Report{})
 			time.Sleep(resubscribeAfter)
 		}
 		see("a1")
