@@ -91,7 +91,7 @@ func podRejected(err error) bool {
 
 // classify returns the last permanent rejection among joined errors, and the errors to report. It
 // drops rejections by a terminating namespace, because the resource is about to be deleted too.
-func classify(err error) (last *plan.Problem, left error) {
+func classify(err error) (last *plan.Cause, left error) {
 	joined, several := err.(interface{ Unwrap() []error }) // not errors.As: a wrapped list is one error
 	switch {
 	case several:
@@ -104,7 +104,7 @@ func classify(err error) (last *plan.Problem, left error) {
 	case apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return nil, nil
 	case rejected(err):
-		return &plan.Problem{Reason: plan.ReasonApplyRejected, Message: err.Error()}, err
+		return &plan.Cause{Reason: plan.ReasonApplyRejected, Message: err.Error()}, err
 	}
 	return nil, err
 }

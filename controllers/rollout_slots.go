@@ -66,7 +66,7 @@ func (r *TauDaemonReconciler) observeRolloutSlot(ctx context.Context, o *plan.Ob
 
 // noFreeSlot returns why an agent waits while all slots are taken. It names the first of the agents that keep
 // their slots for a fault, in an order that does not change between reconciles.
-func noFreeSlot(all []v1alpha1.TauDaemon) *plan.Problem {
+func noFreeSlot(all []v1alpha1.TauDaemon) *plan.Cause {
 	message := fmt.Sprintf("the update to a new version of the daemon waits its turn; %d agents update at a time",
 		plan.AgentsAtOnce)
 	var first *v1alpha1.TauDaemon
@@ -82,7 +82,7 @@ func noFreeSlot(all []v1alpha1.TauDaemon) *plan.Problem {
 		message += fmt.Sprintf(". TauDaemon %s keeps its slot, because it has had the problem %s since its update. %s",
 			name(first), first.Status.Rollout.WaitsFor, plan.PassOver(first))
 	}
-	return &plan.Problem{Reason: plan.ReasonWaitingForRolloutSlot, Message: message}
+	return &plan.Cause{Reason: plan.ReasonWaitingForRolloutSlot, Message: message}
 }
 
 // takenByOthers reports whether this operator has given all slots to other agents.
@@ -100,11 +100,11 @@ func showsSlot(td *v1alpha1.TauDaemon) (has, failed bool) {
 }
 
 // pausedBy returns why the rollout is paused if another of the agents has failed its update, or else nil.
-func pausedBy(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Problem {
+func pausedBy(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Cause {
 	for i := range all {
 		other := client.ObjectKeyFromObject(&all[i])
 		if _, failed := showsSlot(&all[i]); failed && other != key {
-			return &plan.Problem{
+			return &plan.Cause{
 				Reason: plan.ReasonUpdateStopped,
 				Message: fmt.Sprintf("the update to a new version of the daemon is paused, because TauDaemon %s "+
 					"became unhealthy on that version. Set the operator's --taud-image to a working version. %s",
@@ -117,7 +117,7 @@ func pausedBy(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Problem 
 
 // acquire takes a slot for the agent and returns nil, or returns why it must wait. Once an agent
 // has become unhealthy with the new version, no further agent gets a slot.
-func (u *rolloutSlots) acquire(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Problem {
+func (u *rolloutSlots) acquire(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Cause {
 	if paused := pausedBy(key, all); paused != nil {
 		return paused
 	}

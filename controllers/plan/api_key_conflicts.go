@@ -62,7 +62,7 @@ func decideAPIKey(o *Observed, p *Plan) {
 	switch {
 	case o.APIKey.User != "":
 		p.Commands.Halt = clip.Bytes("the API key is in use by "+o.APIKey.User, longestHalt)
-		p.Stalled = &Problem{v1alpha1.ReasonAccountInUse, p.Commands.Halt + ", so this agent neither buys nor sells. " +
+		p.Stalled = &Cause{v1alpha1.ReasonAccountInUse, p.Commands.Halt + ", so this agent neither buys nor sells. " +
 			"If it is a restored copy, delete it or its original. Otherwise put an API key of its own into its Secret"}
 	case o.APIKey.ID != "" && o.Lease != nil:
 		p.Commands.ClearedLease = v1alpha1.Clearance(o.Lease.UID, o.Lease.Annotations[v1alpha1.AnnotationKeyDigest])

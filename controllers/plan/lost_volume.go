@@ -107,12 +107,12 @@ func (o *Observed) anchors() (desired.Anchors, error) {
 }
 
 // nodeProblem returns the stall of an agent whose node is gone, or nil.
-func nodeProblem(o *Observed) *Problem {
+func nodeProblem(o *Observed) *Cause {
 	if o.DeletedNode == "" {
 		return nil
 	}
 	message := fmt.Sprintf("the agent can't start, because its ledger was on the deleted node %s, and the operator "+
 		"knows of no complete copy in an archive. To continue on a new volume, run kubectl tau recover %s",
 		o.DeletedNode, o.TauDaemon.Name)
-	return &Problem{ReasonNodeDeleted, message}
+	return &Cause{ReasonNodeDeleted, message}
 }

@@ -33,7 +33,7 @@ type Observed struct {
 	// Stop is the user's request to stop the agent, if any.
 	Stop StopOrder
 	// NoSlot is the reason why the agent got no rollout slot for a new version of the daemon, or nil.
-	NoSlot *Problem
+	NoSlot *Cause
 	// NotAllowed lists the fields of the spec that the operator's allow lists reject, or is nil.
 	NotAllowed error
 	// Violation lists how the spec is outside the namespace's RiskPolicy, or is nil: see risk_policy_violation.go.

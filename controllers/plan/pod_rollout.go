@@ -59,7 +59,7 @@ const (
 
 // OutdatedCRD is why an agent gets no rollout slot while its status is pruned: the other agents would
 // not see that its update has failed.
-var OutdatedCRD = &Problem{ReasonOutdatedCRD,
+var OutdatedCRD = &Cause{ReasonOutdatedCRD,
 	"the CRD taudaemons.taudaemon.io is older than the operator, so a part of the status can't be stored. " +
 		"The agent keeps running, but is not upgraded. Apply the CRDs of the operator's version with " +
 		"kubectl apply --server-side -k config/crd"}
@@ -105,7 +105,7 @@ func (o *Observed) requireProof() error {
 
 // whyNotReplace returns why the pod may not be replaced now, or nil if it may. An edit waits only for
 // its trial. A new version arrives unrequested, so it also waits for a sole guard and for a rollout slot.
-func whyNotReplace(o *Observed, p *Plan) *Problem {
+func whyNotReplace(o *Observed, p *Plan) *Cause {
 	leaving := o.Pod != nil && !o.Pod.DeletionTimestamp.IsZero()
 	switch {
 	case leaving && o.wantedIsApproved():
@@ -129,7 +129,7 @@ func whyNotReplace(o *Observed, p *Plan) *Problem {
 	r := o.ReportState.Current()
 	if r != nil && r.Phase == v1alpha1.PhaseRunning && holdsNothing(r) && !confirmedFlat(r) {
 		p.Replacing = true
-		return &Problem{ReasonUpdating, "the pod is about to be replaced, so the agent may sell but not buy"}
+		return &Cause{ReasonUpdating, "the pod is about to be replaced, so the agent may sell but not buy"}
 	}
 	return nil
 }
@@ -143,7 +143,7 @@ func (o *Observed) NewVersion() bool {
 // WhyNotInterrupt returns why the agent's state postpones an upgrade, or nil. An agent whose last
 // update failed or brought a fault does not wait, because the new version may fix it. Neither does one whose
 // pod can't start, because the approved template has lost its ConfigMap.
-func (o *Observed) WhyNotInterrupt() *Problem {
+func (o *Observed) WhyNotInterrupt() *Cause {
 	why := o.SoleGuard()
 	end := o.WantedSince().Add(LongestWait)
 	cannotStart := o.Approved() == nil && PodFailure(o.Pod) != ""
@@ -151,7 +151,7 @@ func (o *Observed) WhyNotInterrupt() *Problem {
 	if why == "" || !o.Now.Before(end) || mayFix || cannotStart {
 		return nil
 	}
-	return &Problem{ReasonHoldsPosition,
+	return &Cause{ReasonHoldsPosition,
 		fmt.Sprintf("the update to a new version of the daemon waits until the position is sold, because no stop "+
 			"order at the exchange would protect it during the restart. For now, %s. At %s the update proceeds "+
 			"anyway, and the position is kept", why, end.UTC().Format(time.RFC3339))}
@@ -216,7 +216,7 @@ func decideNewStatefulSet(o *Observed, p *Plan) {
 	case p.Waiting != "":
 	case o.Approved() != nil && !o.wantedIsApproved() && !takesEdit:
 		p.Template = o.Approved()
-		p.Held = &Problem{v1alpha1.ReasonRolling, "the StatefulSet was deleted, and is being created again"}
+		p.Held = &Cause{v1alpha1.ReasonRolling, "the StatefulSet was deleted, and is being created again"}
 	case o.Wanted != nil && !o.wouldLoseLedger():
 		if o.Pod != nil && o.outdated() { // the StatefulSet would adopt this pod, and then replace it
 			p.Held = decideTrial(o, p)
@@ -273,7 +273,7 @@ func decideLedger(o *Observed, p *Plan) {
 	p.Template = o.Approved()
 	if o.mode() == v1alpha1.ModeLive {
 		if why := o.MayHold(); why != "" {
-			p.Held = &Problem{v1alpha1.ReasonChangingMode,
+			p.Held = &Cause{v1alpha1.ReasonChangingMode,
 				"the agent has stopped buying, and switches to mode Paper once the live position is sold. For " +
 					"now, " + why + o.paperSwitchHint()}
 			return
@@ -285,14 +285,14 @@ func decideLedger(o *Observed, p *Plan) {
 	}
 	if !o.nothingRuns() {
 		p.Replicas = 0
-		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("the pod is restarting, because each mode, "+
+		p.Held = &Cause{v1alpha1.ReasonChangingMode, fmt.Sprintf("the pod is restarting, because each mode, "+
 			"market and kind of prices has its own ledger. The agent will now write to the ledger %s, and the "+
 			"ledger %s stays on the volume", o.Wanted.Template.Ledger, o.ledger())}
 		return
 	}
 	if o.wouldLoseLedger() {
 		p.Replicas = 0
-		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("mode Live begins once the operator has removed "+
+		p.Held = &Cause{v1alpha1.ReasonChangingMode, fmt.Sprintf("mode Live begins once the operator has removed "+
 			"the owner reference from PersistentVolumeClaim %s, so that deleting the agent can't delete its "+
 			"ledger", o.Claim.Name)}
 		return

@@ -25,6 +25,6 @@ func (o *Observed) policyWithholds() bool {
 
 // mayHaveToSell reports whether an agent outside the policy needs a pod, although it has no
 // StatefulSet. An earlier resource of its name may have left a position in the ledger.
-func (o *Observed) mayHaveToSell(stalled *Problem) bool {
+func (o *Observed) mayHaveToSell(stalled *Cause) bool {
 	return stalled.Reason == v1alpha1.ReasonPolicyViolated && o.Claim != nil
 }

@@ -95,7 +95,7 @@ func (o *Observed) hasWanted(pod *corev1.Pod) bool {
 
 // decideTrial plans the trial of the wanted template, and returns why that template must still wait. It
 // returns nil if the template has passed, or needs no trial.
-func decideTrial(o *Observed, p *Plan) *Problem {
+func decideTrial(o *Observed, p *Plan) *Cause {
 	if !o.needsTrial(p) {
 		return nil
 	}
@@ -227,11 +227,11 @@ func (o *Observed) describeTrialFailure(pod *corev1.Pod) string {
 }
 
 // trialProblem returns the reason and the message of UpToDate while the wanted template waits for a trial.
-func (o *Observed) trialProblem(t *Trial) *Problem {
-	problem := &Problem{v1alpha1.ReasonOnTrial, "the new configuration is being tried in a separate pod. " +
+func (o *Observed) trialProblem(t *Trial) *Cause {
+	problem := &Cause{v1alpha1.ReasonOnTrial, "the new configuration is being tried in a separate pod. " +
 		"Until it has passed, the agent keeps its earlier configuration and buys nothing"}
 	if t.LastFailure != "" {
-		problem = &Problem{v1alpha1.ReasonTrialFailed, fmt.Sprintf("the new configuration was tried in a separate "+
+		problem = &Cause{v1alpha1.ReasonTrialFailed, fmt.Sprintf("the new configuration was tried in a separate "+
 			"pod, and failed: %s. The agent keeps its earlier configuration until you correct that", t.LastFailure)}
 	}
 	// Skipping the trial is worth its risk only if a position waits for a new limit, such as a

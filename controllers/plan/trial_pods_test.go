@@ -130,7 +130,7 @@ func TestTemplateWaitsForItsTrial(t *testing.T) {
 	const strategy = desired.StrategyContainerName
 	passed := onTrial(plantest.Passed, time.Hour)
 	crashed := onTrial(ended(daemon, 1, "Error", ""), 0)
-	noSlot := func(o *observed) { o.NoSlot = &plan.Problem{Reason: plan.ReasonWaitingForRolloutSlot} }
+	noSlot := func(o *observed) { o.NoSlot = &plan.Cause{Reason: plan.ReasonWaitingForRolloutSlot} }
 	editLimits := (*plantest.Scene).ChangeEconomics
 	for _, c := range []struct {
 		name   string

@@ -19,7 +19,7 @@ type Result struct {
 	// Failures says which part of the plan could not be carried out.
 	Failures plan.ApplyFailures
 	// Rejected is a permanent rejection by the API server, or nil.
-	Rejected *plan.Problem
+	Rejected *plan.Cause
 	// PodRejected is why the API server rejects the daemon's missing pod, or "".
 	PodRejected string
 	// StrategyRejected is why the API server rejects the strategy's pod, or "".

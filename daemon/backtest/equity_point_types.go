@@ -19,7 +19,7 @@ type Point struct {
 	Stop, Target fixed.Value
 	// Tick is the tick at the close. Quarantine is the reason of an active one.
 	Tick       uint64
-	Quarantine core.Code
+	Quarantine core.AnomalyCode
 	// Held is true if a position was open at any time in the candle.
 	Held bool
 }

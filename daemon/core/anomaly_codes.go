@@ -5,82 +5,82 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Code identifies a kind of anomaly.
-type Code string
+// AnomalyCode identifies a kind of anomaly.
+type AnomalyCode string
 
 // These codes identify the kinds of anomaly. Each constant is named after its value, which appears
 // in records and metrics. "Always Manual" means that only the user can end the resulting
-// quarantine. "A warning" means that it starts none: see Code.Warning.
+// quarantine. "A warning" means that it starts none: see AnomalyCode.Warning.
 const (
 	// OracleStale: the prices have no quorum, and the position may not be kept: see price_outage.go.
-	OracleStale Code = "OracleStale"
+	OracleStale AnomalyCode = "OracleStale"
 	// PriceMove: the median moved further in a tick than the limit allows. A warning.
-	PriceMove Code = "PriceMove"
+	PriceMove AnomalyCode = "PriceMove"
 	// ClockSkew: our clock differs from the venue's, or from those of most price sources. A
 	// warning.
-	ClockSkew Code = "ClockSkew"
+	ClockSkew AnomalyCode = "ClockSkew"
 	// GuardError: a guard or the signal could not be computed.
-	GuardError Code = "GuardError"
+	GuardError AnomalyCode = "GuardError"
 	// NoVerdict: the engine did not return outputs for all specs.
-	NoVerdict Code = "NoVerdict"
+	NoVerdict AnomalyCode = "NoVerdict"
 	// EngineDisagreement: two engines returned different outputs. Always Manual.
-	EngineDisagreement Code = "EngineDisagreement"
+	EngineDisagreement AnomalyCode = "EngineDisagreement"
 	// WitnessDisagreement: a cross-check spec contradicts its guard. Always Manual.
-	WitnessDisagreement Code = "WitnessDisagreement"
+	WitnessDisagreement AnomalyCode = "WitnessDisagreement"
 	// InvariantBroken: the kernel broke an invariant, or held through a required exit. Always
 	// Manual.
-	InvariantBroken Code = "InvariantBroken"
+	InvariantBroken AnomalyCode = "InvariantBroken"
 	// Stalled: a position was held for too long without progress, or with an exit pending. Ticks
 	// that wait only for startup reconciliation, or for the venue while a stop rests, do not count.
-	Stalled Code = "Stalled"
+	Stalled AnomalyCode = "Stalled"
 	// PreTradeDenied: the pre-trade check denied the kernel's buy.
-	PreTradeDenied Code = "PreTradeDenied"
+	PreTradeDenied AnomalyCode = "PreTradeDenied"
 	// OrderRejected: the venue rejected an order for a lasting reason, or three buys of one signal
 	// did not reach it.
-	OrderRejected Code = "OrderRejected"
+	OrderRejected AnomalyCode = "OrderRejected"
 	// OrderAmbiguous: an order's status is still unknown after its expiry plus the maximum price
 	// age.
-	OrderAmbiguous Code = "OrderAmbiguous"
+	OrderAmbiguous AnomalyCode = "OrderAmbiguous"
 	// ResolutionContradicted: the venue reports another outcome than the user stated. Always
 	// Manual.
-	ResolutionContradicted Code = "ResolutionContradicted"
+	ResolutionContradicted AnomalyCode = "ResolutionContradicted"
 	// ChainReorganized: a reorganisation has undone or changed a booked transaction. Always Manual.
-	ChainReorganized Code = "ChainReorganized"
+	ChainReorganized AnomalyCode = "ChainReorganized"
 	// StopRejected: the venue rejected the exchange stop. Always Manual.
-	StopRejected Code = "StopRejected"
+	StopRejected AnomalyCode = "StopRejected"
 	// SlippageExceeded: an order was filled at a price worse than its limit.
-	SlippageExceeded Code = "SlippageExceeded"
+	SlippageExceeded AnomalyCode = "SlippageExceeded"
 	// SettlementMismatch: a fill does not match its order.
-	SettlementMismatch Code = "SettlementMismatch"
+	SettlementMismatch AnomalyCode = "SettlementMismatch"
 	// ReplayAlert: one of our order IDs or nonces was reused, or fills were reported twice.
-	ReplayAlert Code = "ReplayAlert"
+	ReplayAlert AnomalyCode = "ReplayAlert"
 	// PositionMismatch: the kernel's holding bit contradicts the position, and no order is
 	// unresolved.
-	PositionMismatch Code = "PositionMismatch"
+	PositionMismatch AnomalyCode = "PositionMismatch"
 	// BalanceLow: the account holds less than the position.
-	BalanceLow Code = "BalanceLow"
+	BalanceLow AnomalyCode = "BalanceLow"
 	// PositionGone: an exit is pending, and all or part of the position is still missing from the
 	// account, or its market stays closed. Always Manual.
-	PositionGone Code = "PositionGone"
+	PositionGone AnomalyCode = "PositionGone"
 	// VenueUnreachable: the venue's balances are unknown. A warning.
-	VenueUnreachable Code = "VenueUnreachable"
+	VenueUnreachable AnomalyCode = "VenueUnreachable"
 	// ClockStep: the wall clock jumped relative to the monotonic clock. A warning.
-	ClockStep Code = "ClockStep"
+	ClockStep AnomalyCode = "ClockStep"
 	// TickOverrun: a tick took longer than its deadline. A warning.
-	TickOverrun Code = "TickOverrun"
+	TickOverrun AnomalyCode = "TickOverrun"
 	// DiskLow: free space on the ledger's disk is below the warning or stop threshold. A warning.
-	DiskLow Code = "DiskLow"
+	DiskLow AnomalyCode = "DiskLow"
 	// BidBelowFloor warns that the venue's bid is so far below the market that it is ignored.
-	BidBelowFloor Code = "BidBelowFloor"
+	BidBelowFloor AnomalyCode = "BidBelowFloor"
 	// LedgerDamaged: the scrubber found corruption in a sealed segment. Always Manual.
-	LedgerDamaged Code = "LedgerDamaged"
+	LedgerDamaged AnomalyCode = "LedgerDamaged"
 	// RiskHalted: the drawdown limit is breached. Always Manual.
-	RiskHalted Code = "RiskHalted"
+	RiskHalted AnomalyCode = "RiskHalted"
 )
 
 // Codes returns all anomaly codes.
-func Codes() []Code {
-	return []Code{
+func Codes() []AnomalyCode {
+	return []AnomalyCode{
 		OracleStale, PriceMove, ClockSkew, GuardError, NoVerdict, EngineDisagreement, WitnessDisagreement,
 		InvariantBroken, Stalled, PreTradeDenied, OrderRejected, OrderAmbiguous,
 		ResolutionContradicted, ChainReorganized, StopRejected, SlippageExceeded, SettlementMismatch, ReplayAlert,
@@ -92,7 +92,7 @@ func Codes() []Code {
 // Warning reports whether the code is only a warning: the position can still be guarded, and the
 // books can be trusted. A warning sets no failure echo, sells nothing and starts no quarantine. All
 // but TickOverrun block the tick's buy.
-func (c Code) Warning() bool {
+func (c AnomalyCode) Warning() bool {
 	switch c {
 	case PriceMove, ClockSkew, ClockStep, DiskLow, TickOverrun, VenueUnreachable, BidBelowFloor:
 		return true
@@ -102,7 +102,7 @@ func (c Code) Warning() bool {
 
 // Anomaly is a fault that was detected during a tick or in an order's outcome.
 type Anomaly struct {
-	Code Code `json:"code"`
+	Code AnomalyCode `json:"code"`
 	// Reason is the anomaly's cause, if its code can have several.
 	Reason reason.Code `json:"why,omitempty"`
 	// Args holds what was expected and what was found.

@@ -17,18 +17,18 @@ func TestCodesAreAllThatAreDeclared(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var declared []core.Code
+	var declared []core.AnomalyCode
 	ast.Inspect(f, func(n ast.Node) bool {
 		v, ok := n.(*ast.ValueSpec)
 		if !ok {
 			return true
 		}
-		if typ, ok := v.Type.(*ast.Ident); ok && typ.Name == "Code" {
+		if typ, ok := v.Type.(*ast.Ident); ok && typ.Name == "AnomalyCode" {
 			text, err := strconv.Unquote(v.Values[0].(*ast.BasicLit).Value)
 			if err != nil || text != v.Names[0].Name {
 				t.Errorf("%s is %q, %v", v.Names[0].Name, text, err)
 			}
-			declared = append(declared, core.Code(text))
+			declared = append(declared, core.AnomalyCode(text))
 		}
 		return true
 	})

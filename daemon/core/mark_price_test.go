@@ -120,8 +120,8 @@ func TestBuyNeedsItsOwnQuorum(t *testing.T) {
 }
 
 func TestWarningBlocksABuyAndSellsNothing(t *testing.T) {
-	warnings := slices.DeleteFunc(core.Codes(), func(c core.Code) bool { return !c.Warning() })
-	want := []core.Code{
+	warnings := slices.DeleteFunc(core.Codes(), func(c core.AnomalyCode) bool { return !c.Warning() })
+	want := []core.AnomalyCode{
 		core.PriceMove, core.ClockSkew, core.VenueUnreachable, core.ClockStep, core.TickOverrun, core.DiskLow,
 		core.BidBelowFloor,
 	}

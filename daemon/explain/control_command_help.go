@@ -48,7 +48,7 @@ var ControlCommands = []ControlHelp{
 }
 
 // Release describes the effect of resume on a quarantine that has this reason.
-func Release(reason core.Code) string {
+func Release(reason core.AnomalyCode) string {
 	if reason == core.PositionGone {
 		return "ends it, and writes off any coins still missing"
 	}

@@ -29,7 +29,7 @@ import (
 func Reason(c reason.Code) string { return new(values).reason(c) }
 
 // QuarantineCause is the [Meaning] of a quarantine's reason, with the names from [core.Quarantine.Culprit].
-func QuarantineCause(code core.Code, spec, invariants string) string {
+func QuarantineCause(code core.AnomalyCode, spec, invariants string) string {
 	switch {
 	case invariants != "":
 		return "the specs broke the safety rule " + invariants + " of " + spec
@@ -142,7 +142,7 @@ func Anomalies(all []core.Anomaly) []string {
 }
 
 // Meaning returns a clause that describes an anomaly code, such as "too few price sources agreed".
-func Meaning(c core.Code) string { return cmp.Or(fault.Meaning(string(c)), string(c)) }
+func Meaning(c core.AnomalyCode) string { return cmp.Or(fault.Meaning(string(c)), string(c)) }
 
 // Source returns why price source i is excluded at nowMS, or "" if its price is fresh.
 func Source(l *guard.FreshnessLimits, i int, q *guard.Quote, nowMS int64) string {

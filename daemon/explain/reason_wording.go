@@ -123,7 +123,7 @@ var reasons = map[reason.Code]string{
 
 // anomalies describes one occurrence of every anomaly code, with arguments like the message of a
 // reason. Package fault describes the codes in general.
-var anomalies = map[core.Code]string{
+var anomalies = map[core.AnomalyCode]string{
 	core.OracleStale: "{count} of {total} price sources are fresh and agree, but the agent needs {threshold}",
 	core.PriceMove: "the price moved {measured%} in one tick, from {reference} to {price}, " +
 		"and the limit is {threshold%}",

@@ -161,14 +161,14 @@ func bought(t core.Tick) bool { return t.Act != nil && t.Act.Side == core.Buy }
 
 func sold(t core.Tick) bool { return t.Act != nil && t.Act.Side == core.Sell }
 
-func has(t core.Tick, c core.Code) bool {
+func has(t core.Tick, c core.AnomalyCode) bool {
 	return slices.ContainsFunc(t.Anomalies, func(a core.Anomaly) bool { return a.Code == c })
 }
 
 // injection says how to cause an anomaly: what is done to a lab before a tick.
 type injection struct {
 	name   string
-	code   core.Code
+	code   core.AnomalyCode
 	inject func(*lab)
 	// late: the fault is found after the tick, and the next tick takes it up.
 	late bool
@@ -314,7 +314,7 @@ func (l *lab) answers(a venue.OrderStatus) {
 
 func TestEveryCodeHasItsFault(t *testing.T) {
 	// In tests of their own.
-	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true, core.StopRejected: true}
+	known := map[core.AnomalyCode]bool{core.PreTradeDenied: true, core.PositionGone: true, core.StopRejected: true}
 	known[core.ResolutionContradicted] = true
 	known[core.ChainReorganized] = true // TestReorganisationOfABookedOrderNeedsTheUser, in the simulation
 	known[core.BidBelowFloor] = true    // TestWickOnTheVenueIsReportedAndNotSold
@@ -485,7 +485,7 @@ func TestPreTradeCheckDenials(t *testing.T) {
 }
 
 // check checks what must hold at ticks n, n+1 and n+2 of every anomaly.
-func (l *lab) check(c core.Code, n, n1, n2 core.Tick) {
+func (l *lab) check(c core.AnomalyCode, n, n1, n2 core.Tick) {
 	l.T.Helper()
 	q := l.State().Quarantine
 	if !has(n, c) || !n.Quarantine.Active || n.Quarantine.Reason != c || n.Quarantine.Manual != c.AlwaysManual() ||
@@ -505,7 +505,7 @@ func (l *lab) check(c core.Code, n, n1, n2 core.Tick) {
 
 // recovers checks that the quarantine ends: after clean ticks, or with the acknowledgement of its
 // incident and not before. Then the agent must trade again.
-func (l *lab) recovers(c core.Code) {
+func (l *lab) recovers(c core.AnomalyCode) {
 	l.T.Helper()
 	for n := 0; n < 20 && l.State().Quarantine.Active; n++ {
 		if t := l.step(); t.Quarantine.Active && bought(t) {

@@ -36,7 +36,7 @@ func (m *busyMarket) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 type retryResult struct {
 	Buys      int
 	Holding   bool
-	Anomalies []core.Code
+	Anomalies []core.AnomalyCode
 }
 
 func expectRetries(a *agenttest.Agent, want retryResult) {
@@ -61,7 +61,7 @@ func TestLostBuyOfACandleIsDecidedAgainUntilItsThirdFailure(t *testing.T) {
 	for lost, want := range map[int]retryResult{
 		1: {Buys: 2, Holding: true},
 		2: {Buys: 3, Holding: true},
-		3: {Buys: 3, Anomalies: []core.Code{core.OrderRejected}},
+		3: {Buys: 3, Anomalies: []core.AnomalyCode{core.OrderRejected}},
 	} {
 		a := newCandleAgent(t, core.Long, "risk: {cooldownTicks: 5}")
 		a.Stop()
@@ -120,7 +120,7 @@ func TestMissedBuyHasThreeTriesAndIsThenReportedOnce(t *testing.T) {
 		{"long miss miss fill", retryResult{Buys: 3, Holding: true}, nil},
 		{"long miss miss @101 miss fill", retryResult{Buys: 3}, after(3, "102.01")},
 		{"long fail miss fail fill", retryResult{Buys: 3}, after(3, "101")},
-		{"long fail fail fail fill", retryResult{Buys: 3, Anomalies: []core.Code{core.OrderRejected}}, nil},
+		{"long fail fail fail fill", retryResult{Buys: 3, Anomalies: []core.AnomalyCode{core.OrderRejected}}, nil},
 		{"long miss flat fill", retryResult{Buys: 1}, nil},
 		{"long&stop=99 miss @99 fill", retryResult{Buys: 1}, nil},
 		{"long miss 5m fill", retryResult{Buys: 1}, after(1, "101")},

@@ -67,7 +67,7 @@ func (l *lab) story() (lines []string) {
 }
 
 // quarantined returns the reason of the last quarantine; empty if there was none.
-func (l *lab) quarantined() (why core.Code) {
+func (l *lab) quarantined() (why core.AnomalyCode) {
 	l.T.Helper()
 	for _, t := range l.Ticks() {
 		if t.Quarantine.Active {
@@ -120,8 +120,8 @@ func TestFiveFaultClasses(t *testing.T) {
 		prices []string // of ticks 1, 2, ...: the last one stays
 		inject func(l *lab, tick int)
 		story  string
-		reason core.Code // of the quarantine; empty for none
-		stays  bool      // no acknowledgement ends it: 04 has seen a buy and never the sell
+		reason core.AnomalyCode // of the quarantine; empty for none
+		stays  bool             // no acknowledgement ends it: 04 has seen a buy and never the sell
 	}{
 		{
 			name:   "1 oracle stale, while a position is held",

@@ -139,7 +139,7 @@ func (l *Loop) leaseState() core.LeaseState {
 }
 
 // raise queues an anomaly for the next tick.
-func (l *Loop) raise(c core.Code, detail string) {
+func (l *Loop) raise(c core.AnomalyCode, detail string) {
 	l.events = append(l.events, core.Anomaly{Code: c, Detail: detail})
 }
 

@@ -23,7 +23,7 @@ func Warnings(e *loop.TickEvent) []core.Anomaly {
 	}})
 }
 
-func hasCode(all []core.Anomaly, code core.Code) bool {
+func hasCode(all []core.Anomaly, code core.AnomalyCode) bool {
 	return slices.ContainsFunc(all, func(a core.Anomaly) bool { return a.Code == code })
 }
 

@@ -29,7 +29,7 @@ func TestWarningIsLoggedOnceAndCountedAtEachTick(t *testing.T) {
 	for name, c := range map[string]struct {
 		fresh    bool
 		warnings []core.Anomaly
-		code     core.Code
+		code     core.AnomalyCode
 		healthy  bool
 	}{
 		"one that blocks buys": {true, []core.Anomaly{{Code: core.DiskLow}}, core.DiskLow, false},
@@ -120,7 +120,7 @@ func TestDrawdownQuarantineNamesItsSetting(t *testing.T) {
 	r.Preflight = func() (preflight.Result, bool) { return nil, false }
 	s := loop.RunStatus{State: &core.State{}, Boot: &core.Boot{}}
 	s.Boot.Params.Risk.MaxDrawdownBps = 500
-	for code, want := range map[core.Code]string{
+	for code, want := range map[core.AnomalyCode]string{
 		core.RiskHalted:    "the agent is quarantined (the drawdown limit is reached; risk.maxDrawdownBps is 500)",
 		core.LedgerDamaged: "the agent is quarantined (the ledger is corrupted on disk)",
 	} {

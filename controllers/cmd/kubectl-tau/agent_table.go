@@ -56,7 +56,7 @@ func list(out io.Writer, agents []*view, everywhere bool, width int, now time.Ti
 		}
 		p.Linef("%s – %s", name, inNamespace(note, v.TauDaemon))
 		if q := v.Status.Quarantine; q != nil && v.Status.State != v1alpha1.StateQuarantined {
-			p.Linef("%s – It is also quarantined (%s); %s", name, explain.Meaning(core.Code(q.Reason)),
+			p.Linef("%s – It is also quarantined (%s); %s", name, explain.Meaning(core.AnomalyCode(q.Reason)),
 				inNamespace(agentStatus(v).QuarantineEnd(), v.TauDaemon))
 		}
 	}

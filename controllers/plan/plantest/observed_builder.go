@@ -64,7 +64,7 @@ type Scene struct {
 	NewOperator bool
 	// Untried: the wanted template has no trial pods yet. Otherwise they have passed.
 	Untried bool
-	NoSlot  *plan.Problem
+	NoSlot  *plan.Cause
 	// Problems is Memory.Problems of the previous reconcile, or nil after a restart of the operator.
 	Problems []plan.Tracked
 }

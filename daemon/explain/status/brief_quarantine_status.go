@@ -69,7 +69,7 @@ func (a *Agent) addQuarantine(t *table) {
 	if q == nil || a.omits(reason.Quarantined) {
 		return
 	}
-	cause := "because " + explain.QuarantineCause(core.Code(q.Reason), q.Spec, q.Invariant)
+	cause := "because " + explain.QuarantineCause(core.AnomalyCode(q.Reason), q.Spec, q.Invariant)
 	switch {
 	case a.Details:
 		t.add("quarantine", fmt.Sprintf("%s (%s, at tick %d)", cause, q.Reason, q.SinceTick), a.QuarantineEnd())
@@ -88,7 +88,7 @@ func (a *Agent) QuarantineEnd() string {
 	case a.Position.Missing != "" && q.Reason != string(core.PositionGone):
 		return writeOffSoon
 	case q.Release == v1alpha1.ReleaseManual:
-		return a.Command("resume", "--incident", q.Incident) + " " + explain.Release(core.Code(q.Reason))
+		return a.Command("resume", "--incident", q.Incident) + " " + explain.Release(core.AnomalyCode(q.Reason))
 	default:
 		return "it ends automatically once the fault is over"
 	}

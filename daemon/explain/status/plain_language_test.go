@@ -72,7 +72,7 @@ func longTick() *core.Tick {
 	return t
 }
 
-func anomaly(code core.Code, cause reason.Code) *core.Anomaly {
+func anomaly(code core.AnomalyCode, cause reason.Code) *core.Anomaly {
 	return &core.Anomaly{Code: code, Reason: cause, Detail: rawError, Args: core.Args{
 		Name: "03", Exit: reason.StopLoss, Side: core.Buy, Qty: quantity, Found: fixed.One, Price: price,
 		Reference: price / 2, Limit: price - fixed.One, Count: 1, Total: 3, Measured: 2500, Threshold: 2,
@@ -110,7 +110,7 @@ func (l *list) addReasons(t *testing.T) {
 }
 
 func (l *list) addAnomalies() {
-	causes := map[core.Code]reason.Code{
+	causes := map[core.AnomalyCode]reason.Code{
 		core.ClockSkew:           reason.VenueClockSkew,
 		core.GuardError:          reason.Overflow,
 		core.WitnessDisagreement: reason.GuardPassedSpecFailed,

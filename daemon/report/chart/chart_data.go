@@ -33,7 +33,7 @@ type Point struct {
 	// Stop and TakeProfit are the position's exit levels; 0 for none.
 	Stop, TakeProfit fixed.Value
 	// Quarantine is the reason of the active quarantine, or empty.
-	Quarantine core.Code
+	Quarantine core.AnomalyCode
 	// Paused is set if a loss limit allowed no buy, and Blocked if the strategy wanted one in vain.
 	Paused, Blocked bool
 }
@@ -243,7 +243,7 @@ func (c *Chart) MarshalJSON() ([]byte, error) {
 		Order
 	}
 	orders := []placed{}
-	meanings := map[core.Code]string{}
+	meanings := map[core.AnomalyCode]string{}
 	for i := range c.columns {
 		if code := c.columns[i].Quarantine; code != "" {
 			meanings[code] = explain.Meaning(code)
@@ -286,6 +286,6 @@ func (c *Chart) MarshalJSON() ([]byte, error) {
 		"volume":     series(c.columns, func(k *column) float64 { return k.Volume }),
 		"paused":     series(c.columns, func(k *column) bool { return k.Paused }),
 		"blocked":    series(c.columns, func(k *column) bool { return k.Blocked }),
-		"quarantine": series(c.columns, func(k *column) core.Code { return k.Quarantine }),
+		"quarantine": series(c.columns, func(k *column) core.AnomalyCode { return k.Quarantine }),
 	})
 }

@@ -204,7 +204,7 @@ type contents struct {
 			Column      int
 			Side, Price string
 		}
-		Quarantine []core.Code
+		Quarantine []core.AnomalyCode
 	}
 }
 
@@ -278,7 +278,7 @@ func TestPageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 		if len(p.Orders) != 1 || p.Orders[0].Column != 2 || p.Orders[0].Side != "buy" || p.Orders[0].Price != "102.5" {
 			t.Errorf("expected the buy of tick 3 at the fill's price of 102.5, found %+v", p.Orders)
 		}
-		if !reflect.DeepEqual(p.Quarantine, []core.Code{5: core.OracleStale, 6: core.OracleStale, 7: ""}) {
+		if !reflect.DeepEqual(p.Quarantine, []core.AnomalyCode{5: core.OracleStale, 6: core.OracleStale, 7: ""}) {
 			t.Errorf("expected a quarantine at ticks 6 to 7, found %+v", p.Quarantine)
 		}
 		var said []string

@@ -86,7 +86,7 @@ func (p *plots) tick(t *core.Tick) {
 	}
 }
 
-func (p *plots) quarantineReason() core.Code {
+func (p *plots) quarantineReason() core.AnomalyCode {
 	if !p.quarantine.Active {
 		return ""
 	}

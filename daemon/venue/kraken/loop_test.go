@@ -186,7 +186,7 @@ func TestQuietMarketIsTradedAndBookedToTheLastUnit(t *testing.T) {
 func TestOrderIsNeitherSentTwiceNorLost(t *testing.T) {
 	for name, test := range map[string]struct {
 		fault  krakentest.Fault
-		reason core.Code // the anomaly, or OrderAmbiguous for an outcome that is ambiguous
+		reason core.AnomalyCode // the anomaly, or OrderAmbiguous for an outcome that is ambiguous
 	}{
 		"the reply is lost after the order was accepted": {krakentest.Fault{Cut: true}, core.OrderAmbiguous},
 		"the connection is reset before it": {krakentest.Fault{Cut: true, Unexecuted: true},
@@ -405,7 +405,7 @@ func TestRestThatTheExchangeTakesNoOrderForStaysThere(t *testing.T) {
 	d.Until("a flat position", 3, d.Flat)
 	// The kernel assumed that everything was sold.
 	found := d.Anomalies(0)
-	if slices.ContainsFunc(found, func(c core.Code) bool { return c != core.PositionMismatch }) {
+	if slices.ContainsFunc(found, func(c core.AnomalyCode) bool { return c != core.PositionMismatch }) {
 		t.Errorf("expected no other anomaly, found %v", found)
 	}
 	want := "0.0005 is left as dust: below the exchange's minimum order size of 0.002"

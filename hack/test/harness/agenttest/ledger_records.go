@@ -46,7 +46,7 @@ func bodies[T any](a *Agent, kind ledger.Kind) (all []T) {
 }
 
 // Anomalies returns the codes of the anomalies that were recorded after this tick, in order.
-func (a *Agent) Anomalies(after uint64) (codes []core.Code) {
+func (a *Agent) Anomalies(after uint64) (codes []core.AnomalyCode) {
 	a.T.Helper()
 	for _, tick := range a.Ticks() {
 		for _, anomaly := range tick.Anomalies {
@@ -59,7 +59,7 @@ func (a *Agent) Anomalies(after uint64) (codes []core.Code) {
 }
 
 // UntilAnomaly ticks until a new anomaly with this code is recorded, at most limit times.
-func (a *Agent) UntilAnomaly(code core.Code, limit int) {
+func (a *Agent) UntilAnomaly(code core.AnomalyCode, limit int) {
 	a.T.Helper()
 	since := a.State().Tick
 	a.Until(string(code), limit, func() bool { return slices.Contains(a.Anomalies(since), code) })
@@ -67,7 +67,7 @@ func (a *Agent) UntilAnomaly(code core.Code, limit int) {
 
 // CheckQuarantine fails the test unless the agent is quarantined for this reason. The release must
 // be manual exactly if the reason demands it.
-func (a *Agent) CheckQuarantine(code core.Code) {
+func (a *Agent) CheckQuarantine(code core.AnomalyCode) {
 	a.T.Helper()
 	if q := a.State().Quarantine; !q.Active || q.Reason != code || q.Manual != code.AlwaysManual() {
 		a.T.Fatalf("want a quarantine for %s (manual %t), got %+v and anomalies %+v",

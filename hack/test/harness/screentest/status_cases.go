@@ -74,7 +74,7 @@ func afterFall(t *testing.T, risk string) v1alpha1.Report {
 }
 
 // quarantines returns cases with that cause, from the report of a flat agent in quarantine.
-func quarantines(flat v1alpha1.Report, code core.Code) []Case {
+func quarantines(flat v1alpha1.Report, code core.AnomalyCode) []Case {
 	cause := explain.Meaning(code)
 	flat.Quarantine.Reason = string(code)
 	flat.Anomaly = &v1alpha1.AnomalyReport{Code: string(code), Detail: cause}

@@ -116,7 +116,7 @@ func (v *Venue) resume() {
 	v.Heal()
 	v.Until("a flat position", patience, func() bool { return v.Resolved() && v.Flat() })
 	v.Until("another position", patience, func() bool {
-		if slices.ContainsFunc(v.Anomalies(0), core.Code.AlwaysManual) {
+		if slices.ContainsFunc(v.Anomalies(0), core.AnomalyCode.AlwaysManual) {
 			v.Acknowledge()
 		}
 		return v.Holding()

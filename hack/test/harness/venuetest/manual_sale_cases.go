@@ -39,7 +39,7 @@ var handCases = []struct {
 	own, ownLeft string
 	// position is what the agent has afterwards.
 	position   string
-	quarantine core.Code
+	quarantine core.AnomalyCode
 	// ownSale is set if the owner has sold coins that they had deposited, or has kept the position.
 	ownSale bool
 }{
@@ -226,7 +226,7 @@ func amend(edit func(qty, trigger, limit *fixed.Value)) func(*Venue) {
 type handResult struct {
 	Position, Others string
 	Stops            int
-	Quarantine       core.Code
+	Quarantine       core.AnomalyCode
 }
 
 func runManualSales(t *testing.T, open func(*testing.T) *Venue) {

@@ -43,7 +43,7 @@ type disruption struct {
 	// the responses to all earlier requests. before happens before the first request.
 	// Exactly one is set.
 	accepted, leaving, before func(l *network.Link)
-	reason                    core.Code
+	reason                    core.AnomalyCode
 	message                   string
 	// arrives means that the node gets the transaction later, and mines it.
 	arrives bool

@@ -232,7 +232,7 @@ func (d *trader) tradesAgain() {
 }
 
 // wantQuarantine checks that the first quarantine after tick n has code among its causes.
-func (d *trader) wantQuarantine(code core.Code, n uint64) {
+func (d *trader) wantQuarantine(code core.AnomalyCode, n uint64) {
 	d.T.Helper()
 	for _, tick := range d.Ticks() {
 		if q := tick.Quarantine; tick.Tick > n && q.Active {

@@ -19,7 +19,7 @@ type disruption struct {
 	accepted, leaving func(l *network.Link)
 	// reason is OrderRejected if the order is never sent. OrderAmbiguous starts a quarantine only if it
 	// lasts. says is part of the first outcome.
-	reason core.Code
+	reason core.AnomalyCode
 	says   string
 	// arrives says that the order reaches the exchange later, which must refuse it.
 	arrives bool
