@@ -131,58 +131,58 @@ func (s *Setup) settingsAfter(head *replay.Replayer) settings {
 }
 
 // deferBuiltInSignal turns the built-in signal off if a user's strategy opened the position.
-func (a *settings) deferBuiltInSignal(last *core.Boot) {
-	if was := last.Params.Strategy.Kind; was != "" && a.config.Strategy.Kind() == "" {
-		a.config = a.config.WithoutSignal(was)
-		a.waiting = append(a.waiting, builtInSignal)
+func (s *settings) deferBuiltInSignal(last *core.Boot) {
+	if was := last.Params.Strategy.Kind; was != "" && s.config.Strategy.Kind() == "" {
+		s.config = s.config.WithoutSignal(was)
+		s.waiting = append(s.waiting, builtInSignal)
 	}
 }
 
 // keepEarlierCapital keeps the capital of the buy, and with it the drawdown limit.
-func (a *settings) keepEarlierCapital(last *core.Boot, s *core.State) {
-	p := &a.config.Params
-	if p.Capital == s.Capital {
+func (s *settings) keepEarlierCapital(last *core.Boot, state *core.State) {
+	p := &s.config.Params
+	if p.Capital == state.Capital {
 		return
 	}
-	a.waiting = append(a.waiting, "the capital of "+a.units().Money(p.Capital.String()))
-	p.Capital = s.Capital
+	s.waiting = append(s.waiting, "the capital of "+s.units().Money(p.Capital.String()))
+	p.Capital = state.Capital
 	// The limit is 0 if the boot record has a format that this version can't read.
 	if was := last.Params.Risk.MaxDrawdownBps; was > 0 && was != p.Risk.MaxDrawdownBps {
-		a.waiting = append(a.waiting, "the new drawdown limit")
+		s.waiting = append(s.waiting, "the new drawdown limit")
 		p.Risk.MaxDrawdownBps = was
 	}
 }
 
 // keepEarlierPositionLimit keeps the position limit of the buy, if the position or the open buy
 // exceeds the new one.
-func (a *settings) keepEarlierPositionLimit(last *core.Boot, s *core.State) {
-	size := s.Position.Qty
-	if buy := s.Open; buy != nil && buy.Side == core.Buy {
+func (s *settings) keepEarlierPositionLimit(last *core.Boot, state *core.State) {
+	size := state.Position.Qty
+	if buy := state.Open; buy != nil && buy.Side == core.Buy {
 		size = max(size, buy.Qty, buy.JoinsUpTo)
 	}
-	risk := &a.config.Params.Risk
+	risk := &s.config.Params.Risk
 	if was := cmp.Or(last.Params.Risk.MaxPositionQty, size); risk.MaxPositionQty < min(size, was) {
-		a.waiting = append(a.waiting, "the position limit of "+a.units().Quantity(risk.MaxPositionQty.String()))
+		s.waiting = append(s.waiting, "the position limit of "+s.units().Quantity(risk.MaxPositionQty.String()))
 		risk.MaxPositionQty = was
 	}
 }
 
 // keepEarlierSpecs uses the specs of the last boot record, which opened the position. The
 // RiskPolicy and the proof check only the configured specs, because no others can buy.
-func (a *settings) keepEarlierSpecs(last *core.Boot, s *core.State) {
-	if s.Specs == core.SpecDigests(a.specs) {
+func (s *settings) keepEarlierSpecs(last *core.Boot, state *core.State) {
+	if state.Specs == core.SpecDigests(s.specs) {
 		return
 	}
 	earlier, err := engine.Embedded(last.Specs)
 	if err == nil {
-		err = errors.Join(a.config.Params.CheckStallLimit(earlier.LongHold()), earlier.Restore(s.Words))
+		err = errors.Join(s.config.Params.CheckStallLimit(earlier.LongHold()), earlier.Restore(state.Words))
 	}
 	if err != nil {
-		a.specsLost = err
+		s.specsLost = err
 		return
 	}
-	a.waiting = append(a.waiting, newSpecs)
-	a.specs = last.Specs
+	s.waiting = append(s.waiting, newSpecs)
+	s.specs = last.Specs
 }
 
 // keepEarlierRules uses the rules of the last boot record if the configured ones are invalid, or
@@ -220,13 +220,13 @@ func (d *daemon) startOverWhenFlat(active settings) loop.Observer {
 }
 
 // describeSpecs identifies the specs and the rule files for a report.
-func (a *settings) describeSpecs() *v1alpha1.SpecsReport {
+func (s *settings) describeSpecs() *v1alpha1.SpecsReport {
 	var texts proof.Request
-	for i, spec := range a.specs {
+	for i, spec := range s.specs {
 		texts.Specs[i] = []byte(spec.Text)
 	}
-	r := &v1alpha1.SpecsReport{Digest: core.DigestOfSpecs(core.SpecDigests(a.specs)), Bundled: texts.Bundled()}
-	for _, file := range replay.RuleFiles(a.config.Params.OwnerRules) {
+	r := &v1alpha1.SpecsReport{Digest: core.DigestOfSpecs(core.SpecDigests(s.specs)), Bundled: texts.Bundled()}
+	for _, file := range replay.RuleFiles(s.config.Params.OwnerRules) {
 		r.RuleFiles = append(r.RuleFiles, v1alpha1.RuleFile(file))
 	}
 	r.RuleFileCount = new(int32(len(r.RuleFiles)))

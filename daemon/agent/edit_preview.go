@@ -28,45 +28,45 @@ func (s *Setup) Preview(head *replay.Replayer) Edit {
 	return Edit{Params: &active.config.Params, Clauses: active.describe(head), SpecsLost: active.specsLost}
 }
 
-func (a *settings) units() explain.Units { return explain.UnitsOf(a.config.Venue.Symbol()) }
+func (s *settings) units() explain.Units { return explain.UnitsOf(s.config.Venue.Symbol()) }
 
 // describe returns Edit.Clauses.
-func (a *settings) describe(head *replay.Replayer) (clauses []string) {
-	s := &head.State
-	edited := s.Config != "sha256:"+a.config.Digest || len(a.waiting) > 0 || a.specsLost != nil
+func (s *settings) describe(head *replay.Replayer) (clauses []string) {
+	state := &head.State
+	edited := state.Config != "sha256:"+s.config.Digest || len(s.waiting) > 0 || s.specsLost != nil
 	if head.Boot == nil || !edited {
 		return nil
 	}
-	if s.Position.Qty > 0 {
-		clauses = append(clauses, a.describeStop(&head.Boot.Params, *s))
+	if state.Position.Qty > 0 {
+		clauses = append(clauses, s.describeStop(&head.Boot.Params, *state))
 	}
-	if s.Protected() && a.config.Params.StopStepBps == 0 {
+	if state.Protected() && s.config.Params.StopStepBps == 0 {
 		clauses = append(clauses, "the stop order at the exchange is cancelled")
 	}
-	if s.KeepsHigherStop(&a.config.Params) {
+	if state.KeepsHigherStop(&s.config.Params) {
 		clauses = append(clauses, "the exchange accepts no stop that low, so its order still sells at "+
-			a.units().Price(s.Stop().Trigger.String()))
+			s.units().Price(state.Stop().Trigger.String()))
 	}
-	if s.SuspendsSilentTicks(&a.config.Params) {
+	if state.SuspendsSilentTicks(&s.config.Params) {
 		clauses = append(clauses, "until the edited strategy has sent a signal, strategy.silentTicks sells nothing")
 	}
-	if len(a.waiting) > 0 {
-		clauses = append(clauses, "after this trade, the agent switches to "+strings.Join(a.waiting, " and "))
+	if len(s.waiting) > 0 {
+		clauses = append(clauses, "after this trade, the agent switches to "+strings.Join(s.waiting, " and "))
 	}
-	if slices.Contains(a.waiting, builtInSignal) {
+	if slices.Contains(s.waiting, builtInSignal) {
 		clauses = append(clauses, "until then no strategy runs, so only your stops and limits sell, unless you flatten")
 	}
 	return clauses
 }
 
 // describeStop compares the position's stop price under the earlier and the active settings.
-func (a *settings) describeStop(was *core.Params, s core.State) string {
-	price := func(v fixed.Value) string { return a.units().Price(v.String()) }
-	before := s.StopPrice(was)
+func (s *settings) describeStop(was *core.Params, state core.State) string {
+	price := func(v fixed.Value) string { return s.units().Price(v.String()) }
+	before := state.StopPrice(was)
 	if was.Risk.Stops.TrailingBps == 0 { // A new trailing stop starts from the current price.
-		s.Position.High = max(s.Position.High, s.LastPrice)
+		state.Position.High = max(state.Position.High, state.LastPrice)
 	}
-	switch after := s.StopPrice(&a.config.Params); {
+	switch after := state.StopPrice(&s.config.Params); {
 	case after == 0:
 		return "the position has no stop price"
 	case before == 0 || was.Risk.MaxDrawdownBps == 0: // or the earlier limits can't be read

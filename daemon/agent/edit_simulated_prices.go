@@ -8,13 +8,13 @@ import (
 
 // keepEarlierStep keeps the step of the simulated prices on which the position was opened. The
 // ledger does not record that step, so it is found as the one that gives exactly the last price.
-func (a *settings) keepEarlierStep(s *core.State) {
-	earlier := oracle.FitStep(a.sources, s.Tick, func(quotes []guard.Quote) bool {
-		fresh, _ := guard.Freshness(a.config.Params.Freshness, quotes, quotes[0].Received) // An overflow is no quorum.
-		return fresh.OK && fresh.Median == s.LastPrice
+func (s *settings) keepEarlierStep(state *core.State) {
+	earlier := oracle.FitStep(s.sources, state.Tick, func(quotes []guard.Quote) bool {
+		fresh, _ := guard.Freshness(s.config.Params.Freshness, quotes, quotes[0].Received) // An overflow is no quorum.
+		return fresh.OK && fresh.Median == state.LastPrice
 	})
 	if earlier != nil {
-		a.sources = earlier
-		a.waiting = append(a.waiting, "the new step of the simulated prices")
+		s.sources = earlier
+		s.waiting = append(s.waiting, "the new step of the simulated prices")
 	}
 }

@@ -57,19 +57,19 @@ func ReadPortfolio(path string, m config.Machine) (*Portfolio, error) {
 
 // Configs returns the configuration of each agent, as File.Config does. A mistake in a part that
 // several agents share is reported once.
-func (a *Portfolio) Configs(settings ...Setting) ([]*config.Config, error) {
-	return a.configs(func(f *File) (*config.Config, error) { return f.Config(settings...) })
+func (p *Portfolio) Configs(settings ...Setting) ([]*config.Config, error) {
+	return p.configs(func(f *File) (*config.Config, error) { return f.Config(settings...) })
 }
 
 // ConfigsToRun is Configs for a daemon: see [LoadToRun].
-func (a *Portfolio) ConfigsToRun() ([]*config.Config, error) {
-	return a.configs((*File).configToRun)
+func (p *Portfolio) ConfigsToRun() ([]*config.Config, error) {
+	return p.configs((*File).configToRun)
 }
 
 // configs loads each agent, and fails if only some of them have loss limits. A YAML merge is
 // shallow, so a market that gets its own stop would otherwise lose its limits unnoticed.
-func (a *Portfolio) configs(load func(*File) (*config.Config, error)) ([]*config.Config, error) {
-	all, err := each(a.Agents, load)
+func (p *Portfolio) configs(load func(*File) (*config.Config, error)) ([]*config.Config, error) {
+	all, err := each(p.Agents, load)
 	limited := slices.IndexFunc(all, func(c *config.Config) bool { return c.Params.Budget.IsSet() })
 	unlimited := slices.IndexFunc(all, func(c *config.Config) bool { return !c.Params.Budget.IsSet() })
 	if limited < 0 || unlimited < 0 {
@@ -79,49 +79,49 @@ func (a *Portfolio) configs(load func(*File) (*config.Config, error)) ([]*config
 	problems.Add("spec.risk", "%s has no loss limits, but %s has. A market's own risk block replaces the whole "+
 		"inherited block, so repeat maxLossPerDay, maxTotalLoss and the other settings in it",
 		all[unlimited].Resource.Name, all[limited].Resource.Name)
-	return nil, problems.Err(a.Agents[unlimited].origin)
+	return nil, problems.Err(p.Agents[unlimited].origin)
 }
 
 // Select returns the portfolio with only the agent that selector names: see
 // [agentspec.Identity.Matches]. An empty selector names all.
-func (a *Portfolio) Select(selector string) (*Portfolio, error) {
+func (p *Portfolio) Select(selector string) (*Portfolio, error) {
 	if selector == "" {
-		return a, nil
+		return p, nil
 	}
 	var names []string
-	for _, f := range a.Agents {
+	for _, f := range p.Agents {
 		id, err := f.identity()
 		if err != nil {
 			return nil, err
 		}
 		if id.Matches(selector) {
-			return &Portfolio{Agents: []*File{f}, Text: a.Text}, nil
+			return &Portfolio{Agents: []*File{f}, Text: p.Text}, nil
 		}
 		names = append(names, id.Name)
 	}
 	return nil, fmt.Errorf("--agent: expected the name or the market of an agent in %s (%s), found %q",
-		a.Agents[0].origin.File, strings.Join(names, ", "), selector)
+		p.Agents[0].origin.File, strings.Join(names, ", "), selector)
 }
 
 // Only returns the portfolio's agent, or an error if it has several.
-func (a *Portfolio) Only() (*File, error) {
-	first := a.Agents[0]
-	if len(a.Agents) > 1 {
+func (p *Portfolio) Only() (*File, error) {
+	first := p.Agents[0]
+	if len(p.Agents) > 1 {
 		return nil, fmt.Errorf("%s: expected one agent, found %d; name one, as in --agent %s",
-			first.origin.File, len(a.Agents), first.Identity().Name)
+			first.origin.File, len(p.Agents), first.Identity().Name)
 	}
 	return first, nil
 }
 
 // join gives each agent the identities of all the portfolio's agents, and returns any conflicts
 // between them.
-func (a *Portfolio) join() error {
-	if len(a.Agents) == 1 {
+func (p *Portfolio) join() error {
+	if len(p.Agents) == 1 {
 		return nil
 	}
-	ids, err := each(a.Agents, (*File).identity)
+	ids, err := each(p.Agents, (*File).identity)
 	for i, id := range ids {
-		a.Agents[i].portfolio = ids
+		p.Agents[i].portfolio = ids
 		var problems agentspec.Problems
 		if id.Market == "" {
 			problems.Add("spec.market", "is required in a file with several agents")
@@ -131,7 +131,7 @@ func (a *Portfolio) join() error {
 				problems = append(problems, conflict)
 			}
 		}
-		err = errors.Join(err, problems.Err(a.Agents[i].origin))
+		err = errors.Join(err, problems.Err(p.Agents[i].origin))
 	}
 	return err
 }

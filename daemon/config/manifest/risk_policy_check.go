@@ -27,8 +27,8 @@ func (f *File) CheckPolicy() (*v1alpha1.RiskPolicy, error) {
 }
 
 // CheckPolicy is [File.CheckPolicy] for all agents. It reports each problem once.
-func (a *Portfolio) CheckPolicy() error {
-	_, err := each(a.Agents, (*File).CheckPolicy)
+func (p *Portfolio) CheckPolicy() error {
+	_, err := each(p.Agents, (*File).CheckPolicy)
 	return err
 }
 

@@ -19,8 +19,8 @@ import (
 
 // DrawRequestID gives the tick an ID to use if its buy has to wait for approval. The ID is random,
 // so an approval cannot be written in advance, or reused for a later buy.
-func (k *Handler) DrawRequestID(obs *core.Observation) {
-	if !k.Params.Approval.Required() || k.State.Holds() || k.State.RequestAt(obs.MS) != nil {
+func (h *Handler) DrawRequestID(obs *core.Observation) {
+	if !h.Params.Approval.Required() || h.State.Holds() || h.State.RequestAt(obs.MS) != nil {
 		return
 	}
 	var id [core.RequestIDLength / 2]byte
@@ -30,30 +30,30 @@ func (k *Handler) DrawRequestID(obs *core.Observation) {
 
 // RequestExpiry returns when the open request to approve a buy expires, by Clock.Boot. Without one,
 // it returns the largest duration.
-func (k *Handler) RequestExpiry() time.Duration {
-	open := k.OpenRequest()
+func (h *Handler) RequestExpiry() time.Duration {
+	open := h.OpenRequest()
 	if open == nil {
 		return math.MaxInt64
 	}
-	return k.Clock.Boot() + time.UnixMilli(open.Expires).Sub(k.Clock.Wall())
+	return h.Clock.Boot() + time.UnixMilli(open.Expires).Sub(h.Clock.Wall())
 }
 
 // LastApproval returns the response to the last approval or denial.
-func (k *Handler) LastApproval() v1alpha1.ApprovalReport { return k.lastApproval }
+func (h *Handler) LastApproval() v1alpha1.ApprovalReport { return h.lastApproval }
 
 // OpenRequest returns the unexpired request to approve a buy, or nil.
-func (k *Handler) OpenRequest() *core.BuyRequest {
-	if k.State.Request == nil {
+func (h *Handler) OpenRequest() *core.BuyRequest {
+	if h.State.Request == nil {
 		// Return before reading the clock, which would slow down a backtest.
 		return nil
 	}
-	return k.State.RequestAt(k.Clock.Wall().UnixMilli())
+	return h.State.RequestAt(h.Clock.Wall().UnixMilli())
 }
 
 // annotatedAnswer returns the denial or else the approval in the Lease's annotation. ok is true if
 // the answer names the open request, and would change it.
-func (k *Handler) annotatedAnswer(c *v1alpha1.Commands) (request command.Request, ok bool) {
-	open := k.OpenRequest()
+func (h *Handler) annotatedAnswer(c *v1alpha1.Commands) (request command.Request, ok bool) {
+	open := h.OpenRequest()
 	if open == nil {
 		return command.Request{}, false
 	}
@@ -74,45 +74,45 @@ func answerRecord(id string, request command.Request) core.Approval {
 }
 
 // takeApproval records an approval and queues the response, or refuses it at once.
-func (k *Handler) takeApproval(ms int64, request command.Request) error {
-	open := k.State.RequestAt(ms)
+func (h *Handler) takeApproval(ms int64, request command.Request) error {
+	open := h.State.RequestAt(ms)
 	if open == nil || open.ID != request.Approve {
-		why := k.refusal(request.Approve, open != nil)
-		k.reply(request, command.Response{Text: "nothing was approved, because " + why})
+		why := h.refusal(request.Approve, open != nil)
+		h.reply(request, command.Response{Text: "nothing was approved, because " + why})
 		return nil
 	}
-	k.approvals = append(k.approvals, request)
+	h.approvals = append(h.approvals, request)
 	if open.Approved {
 		return nil
 	}
 	approval := answerRecord(open.ID, request)
-	logging.Narrated(k.Log).Info("a buy is approved",
+	logging.Narrated(h.Log).Info("a buy is approved",
 		"id", approval.ID, "via", string(approval.Via), "claimedBy", approval.ClaimedBy)
-	return k.Commit(ms, &core.Command{Approval: &approval})
+	return h.Commit(ms, &core.Command{Approval: &approval})
 }
 
 // takeDenial records the user's denial of a buy and queues the response, or refuses it at once. It
 // also applies to a buy that is approved but not yet submitted.
-func (k *Handler) takeDenial(ms int64, request command.Request) error {
-	if open := k.State.RequestAt(ms); open == nil || open.ID != request.Deny {
-		why := k.refusal(request.Deny, open != nil)
-		k.reply(request, command.Response{Text: "nothing was denied, because " + why})
+func (h *Handler) takeDenial(ms int64, request command.Request) error {
+	if open := h.State.RequestAt(ms); open == nil || open.ID != request.Deny {
+		why := h.refusal(request.Deny, open != nil)
+		h.reply(request, command.Response{Text: "nothing was denied, because " + why})
 		return nil
 	}
-	logging.Narrated(k.Log).Info("a buy is denied", "id", request.Deny, "claimedBy", request.By)
+	logging.Narrated(h.Log).Info("a buy is denied", "id", request.Deny, "claimedBy", request.By)
 	denial := answerRecord(request.Deny, request)
-	if err := k.Commit(ms, &core.Command{Denial: &denial}); err != nil {
+	if err := h.Commit(ms, &core.Command{Denial: &denial}); err != nil {
 		return err
 	}
 	denied := command.Response{Done: true, Text: "denied, and nothing was bought"}
-	k.lastApproval = v1alpha1.ApprovalReport{ID: request.Deny, Response: denied.Text, Denied: true}
-	k.responses = append(k.responses, response{Response: denied, request: request})
+	h.lastApproval = v1alpha1.ApprovalReport{ID: request.Deny, Response: denied.Text, Denied: true}
+	h.responses = append(h.responses, response{Response: denied, request: request})
 	return nil
 }
 
 // refusal explains why nothing can be approved or denied under an ID.
-func (k *Handler) refusal(id string, anotherWaits bool) string {
-	if !k.Params.Approval.Required() {
+func (h *Handler) refusal(id string, anotherWaits bool) string {
+	if !h.Params.Approval.Required() {
 		return "the agent runs without risk.approval, so its buys need no approval"
 	}
 	return explain.NoSuchBuy(id, anotherWaits)
@@ -120,38 +120,38 @@ func (k *Handler) refusal(id string, anotherWaits bool) string {
 
 // confirmApprovals responds to the approvals that this tick has taken. t is nil if a halt came
 // before the tick could decide.
-func (k *Handler) confirmApprovals(t *Tick) {
-	for _, request := range k.approvals {
+func (h *Handler) confirmApprovals(t *Tick) {
+	for _, request := range h.approvals {
 		r := command.Response{Text: "nothing was bought, because a halt came first. The request has lapsed"}
 		if t != nil {
-			r = k.approvalResult(request.Approve, t)
+			r = h.approvalResult(request.Approve, t)
 		}
-		if deniedSince := k.lastApproval.Denied && k.lastApproval.ID == request.Approve; !deniedSince {
-			k.lastApproval = v1alpha1.ApprovalReport{ID: request.Approve, Response: r.Text, Done: r.Done}
+		if deniedSince := h.lastApproval.Denied && h.lastApproval.ID == request.Approve; !deniedSince {
+			h.lastApproval = v1alpha1.ApprovalReport{ID: request.Approve, Response: r.Text, Done: r.Done}
 		}
-		k.reply(request, r)
+		h.reply(request, r)
 	}
-	k.approvals = nil
+	h.approvals = nil
 }
 
 // approvalResult describes what the last tick did with an approved request.
-func (k *Handler) approvalResult(id string, t *Tick) command.Response {
+func (h *Handler) approvalResult(id string, t *Tick) command.Response {
 	d := t.Decision
-	held := &k.State.Position
-	open := k.State.Request
+	held := &h.State.Position
+	open := h.State.Request
 	ordered := d.Action != nil && d.Action.Side == core.Buy
 	switch {
 	case ordered && held.Qty > 0:
 		return command.Response{
 			Done: true,
 			Text: fmt.Sprintf("approved, and bought %s at %s",
-				k.units.Quantity(held.Qty.String()), k.units.Price(held.Entry.String())),
+				h.units.Quantity(held.Qty.String()), h.units.Price(held.Entry.String())),
 		}
-	case ordered && k.State.Holds():
+	case ordered && h.State.Holds():
 		return command.Response{
 			Done: true,
 			Text: fmt.Sprintf("approved, and ordered a buy of %s, which has no final status yet",
-				k.units.Quantity(d.Action.Qty.String())),
+				h.units.Quantity(d.Action.Qty.String())),
 		}
 	case ordered:
 		return command.Response{
@@ -161,7 +161,7 @@ func (k *Handler) approvalResult(id string, t *Tick) command.Response {
 		return command.Response{Done: true, Text: fmt.Sprintf(
 			"approved, but not bought yet, because the price has moved too far, from %s to %s. "+
 				"It buys if the price is back at a tick before %s",
-			k.units.Price(open.Ask.String()), k.units.Price(d.Facts.Ask().String()),
+			h.units.Price(open.Ask.String()), h.units.Price(d.Facts.Ask().String()),
 			time.UnixMilli(open.Expires).UTC().Format("15:04:05 UTC"))}
 	}
 	return command.Response{

@@ -15,95 +15,95 @@ import (
 )
 
 // ParseControl returns the control command in the Lease's commands, or zero if there is none.
-func (k *Handler) ParseControl(c *v1alpha1.Commands) (v1alpha1.ControlRequest, error) {
+func (h *Handler) ParseControl(c *v1alpha1.Commands) (v1alpha1.ControlRequest, error) {
 	v, err := v1alpha1.ParseControl(c.Verb)
 	if err != nil {
 		return v, err
 	}
-	return v, k.checkSerial(v.Serial)
+	return v, h.checkSerial(v.Serial)
 }
 
-func (k *Handler) checkSerial(serial int64) error {
+func (h *Handler) checkSerial(serial int64) error {
 	if serial == 0 {
 		return nil
 	}
-	return v1alpha1.CheckSerial(serial, k.State.Latch.Serial, k.Clock.Wall())
+	return v1alpha1.CheckSerial(serial, h.State.Latch.Serial, h.Clock.Wall())
 }
 
 // NewCommand returns the control command in c, or zero if it is malformed or already applied.
-func (k *Handler) NewCommand(c v1alpha1.Commands) v1alpha1.ControlRequest {
-	if v, err := k.ParseControl(&c); err == nil && v.Serial > k.State.Latch.Serial {
+func (h *Handler) NewCommand(c v1alpha1.Commands) v1alpha1.ControlRequest {
+	if v, err := h.ParseControl(&c); err == nil && v.Serial > h.State.Latch.Serial {
 		return v
 	}
 	return v1alpha1.ControlRequest{}
 }
 
 // takeCommand records and applies a control command, and queues the response.
-func (k *Handler) takeCommand(ms int64, request command.Request) error {
-	before := *k.State
+func (h *Handler) takeCommand(ms int64, request command.Request) error {
+	before := *h.State
 	c := core.Command{Control: request.Control, Serial: request.Serial}
 	switch request.Control {
 	case controlcmd.Halt:
 		c.Halt = request.Argument
-		k.halt = c.Halt // set first, so that a failed commit does not trigger the fallback exit
+		h.halt = c.Halt // set first, so that a failed commit does not trigger the fallback exit
 	case controlcmd.Resume:
-		c.Incidents = cmp.Or(request.Argument, k.State.Incident()) // never the quarantine's
+		c.Incidents = cmp.Or(request.Argument, h.State.Incident()) // never the quarantine's
 	}
-	logging.Narrated(k.Log).Info("manual request", "verb", string(request.Control), "argument", request.Argument)
-	if err := k.Commit(ms, &c); err != nil {
+	logging.Narrated(h.Log).Info("manual request", "verb", string(request.Control), "argument", request.Argument)
+	if err := h.Commit(ms, &c); err != nil {
 		return err
 	}
-	k.halt = k.State.Halted
-	r := k.confirmStop(c.Control)
+	h.halt = h.State.Halted
+	r := h.confirmStop(c.Control)
 	if c.Control == controlcmd.Resume {
-		r = k.resume(&c, &before)
+		r = h.resume(&c, &before)
 	}
 	r.request = request
 	r.held = before.Position.Qty
 	r.cash = before.Cash
-	k.responses = append(k.responses, r)
+	h.responses = append(h.responses, r)
 	return nil
 }
 
 // ControlReport returns the incident in force and the response to the last control command with a serial number,
 // for the daemon's report.
-func (k *Handler) ControlReport() v1alpha1.ControlReport {
-	r := v1alpha1.ControlReport{Incident: k.State.Incident(), Serial: k.State.Latch.Serial}
-	if k.answered.request.Serial == r.Serial {
-		r.Response = k.answered.Text
-		r.Done = k.answered.Done
+func (h *Handler) ControlReport() v1alpha1.ControlReport {
+	r := v1alpha1.ControlReport{Incident: h.State.Incident(), Serial: h.State.Latch.Serial}
+	if h.answered.request.Serial == r.Serial {
+		r.Response = h.answered.Text
+		r.Done = h.answered.Done
 	}
-	if k.left.incident == r.Incident {
-		r.LeftOrder = k.left.id
+	if h.left.incident == r.Incident {
+		r.LeftOrder = h.left.id
 	}
 	return r
 }
 
 // confirmStop returns the response to a pause or a halt. confirmFlatten responds to a flatten.
-func (k *Handler) confirmStop(v controlcmd.Name) (r response) {
+func (h *Handler) confirmStop(v controlcmd.Name) (r response) {
 	switch {
 	case v == controlcmd.Halt:
 		r.Done = true
 		r.Text = fmt.Sprintf("halted after tick %d with %s. It stays halted until you resume",
-			k.State.Tick, k.position())
-		if k.State.Position.Qty > 0 {
+			h.State.Tick, h.position())
+		if h.State.Position.Qty > 0 {
 			r.Text += ". Until then the daemon does not sell, even at its stop"
 		}
-		if k.Params.StopStepBps > 0 && k.State.Holds() && !k.State.Protected() {
+		if h.Params.StopStepBps > 0 && h.State.Holds() && !h.State.Protected() {
 			r.Text += ". No exchange stop is confirmed, so check the position at the exchange"
 		}
-	case v == controlcmd.Pause && k.State.Halted != "":
-		r.Text = explain.WithDetail("the daemon has halted itself, and only resume ends that", k.State.Halted)
+	case v == controlcmd.Pause && h.State.Halted != "":
+		r.Text = explain.WithDetail("the daemon has halted itself, and only resume ends that", h.State.Halted)
 	case v == controlcmd.Pause:
 		r.Done = true
-		r.Text = "paused with " + k.position() + ". It buys nothing until you resume"
+		r.Text = "paused with " + h.position() + ". It buys nothing until you resume"
 	}
 	return r
 }
 
 // position describes what the books hold.
-func (k *Handler) position() string {
-	return "a position of " + k.units.Quantity(k.State.Position.Qty.String())
+func (h *Handler) position() string {
+	return "a position of " + h.units.Quantity(h.State.Position.Qty.String())
 }
 
 // namedQuarantine returns the current quarantine's ID if the resume command c lists it. Otherwise
@@ -122,10 +122,10 @@ func namedQuarantine(c *core.Command, before *core.State) string {
 
 // resume returns the response to a resume that is already recorded. If the resume names the
 // quarantine, the next tick releases it. before is the state before the resume.
-func (k *Handler) resume(c *core.Command, before *core.State) (r response) {
+func (h *Handler) resume(c *core.Command, before *core.State) (r response) {
 	ended := c.Names(before.Incident())
 	named := namedQuarantine(c, before)
-	k.resumed = cmp.Or(named, k.resumed)
+	h.resumed = cmp.Or(named, h.resumed)
 
 	var text []string
 	if ended && before.Halted != "" {
@@ -139,13 +139,13 @@ func (k *Handler) resume(c *core.Command, before *core.State) (r response) {
 		text = append(text, "the pause has ended")
 	}
 	r.Done = len(text) > 0
-	cause := v1alpha1.FaultReason(string(k.State.Quarantine.Reason))
-	switch q := &k.State.Quarantine; {
+	cause := v1alpha1.FaultReason(string(h.State.Quarantine.Reason))
+	switch q := &h.State.Quarantine; {
 	case named != "" && q.Active && named == q.Incident:
 		r.Done = true
 		r.releases = true
 		text = append(text, fmt.Sprintf("quarantine %s (%s) ends at tick %d",
-			q.Incident, cause, k.State.Tick+1))
+			q.Incident, cause, h.State.Tick+1))
 	case named == "" && q.Active:
 		text = append(text, fmt.Sprintf("still quarantined, because %s (%s); resume --incident %s %s",
 			explain.Meaning(q.Reason), cause, q.Incident, explain.Release(q.Reason)))
@@ -155,13 +155,13 @@ func (k *Handler) resume(c *core.Command, before *core.State) (r response) {
 	case named != "":
 		text = append(text, "the agent is not quarantined, so there is no incident "+named)
 	case !r.Done:
-		r.NothingToResume = k.State.Incident() == "" && k.State.Switch.Position == ""
+		r.NothingToResume = h.State.Incident() == "" && h.State.Switch.Position == ""
 		text = append(text, "nothing to resume, because there is no pause, flatten, halt or quarantine")
 	}
-	if k.State.Incident() != "" {
-		text = append(text, "the "+incidentKind(k.State)+" stays in effect until you resume without --incident")
+	if h.State.Incident() != "" {
+		text = append(text, "the "+incidentKind(h.State)+" stays in effect until you resume without --incident")
 	}
-	if k.State.Switch.Position != "" {
+	if h.State.Switch.Position != "" {
 		text = append(text, "the kill switch still blocks buys, and only Off on the RiskPolicy lifts it")
 	}
 	r.Text = strings.Join(text, "; ")
@@ -182,21 +182,21 @@ func incidentKind(s *core.State) string {
 
 // confirmFlatten responds to the flatten requests once the tick's order has an outcome. A flatten
 // succeeds only if nothing is held or open.
-func (k *Handler) confirmFlatten() {
+func (h *Handler) confirmFlatten() {
 	const nothingHeld = "nothing is held, and nothing is bought until you resume"
-	if len(k.responses) == 0 || k.awaitsBlock() {
+	if len(h.responses) == 0 || h.awaitsBlock() {
 		return
 	}
 	goesOn := ". Your request to sell everything stays in effect until you resume. See the status"
 	switch {
-	case !k.State.Latch.Flattened:
+	case !h.State.Latch.Flattened:
 		goesOn = ". A later command has replaced the flatten"
-	case k.State.Halted != "":
+	case h.State.Halted != "":
 		goesOn = ". A halted daemon sells nothing, so check the status, resume, and flatten again"
 	}
-	for _, r := range k.responses {
-		u := k.Orders.Unresolved()
-		orders := k.Orders.Reconciling()
+	for _, r := range h.responses {
+		u := h.Orders.Unresolved()
+		orders := h.Orders.Reconciling()
 		switch {
 		case u.Mined() && u.Side == core.Sell:
 			r.Done = true
@@ -212,32 +212,32 @@ func (k *Handler) confirmFlatten() {
 				u.Side, u.ID, cmp.Or(u.Err, "pending")) + goesOn
 		case orders != "":
 			r.Text = "the position is unknown, because startup reconciliation is waiting for " + orders + goesOn
-		case k.State.Position.Missing.Qty > 0:
-			r.Text = k.units.Quantity(k.State.Position.Missing.Qty.String()) + " can't be sold, because the " +
+		case h.State.Position.Missing.Qty > 0:
+			r.Text = h.units.Quantity(h.State.Position.Missing.Qty.String()) + " can't be sold, because the " +
 				"coins have left the account, or are in an order of yours" + goesOn
-		case k.Orders.Exposed():
-			r.Text = k.position() + " is not sold yet" + goesOn
+		case h.Orders.Exposed():
+			r.Text = h.position() + " is not sold yet" + goesOn
 		default:
 			r.Done = true
 			r.Text = nothingHeld
-			if r.held > 0 && k.State.Cash > r.cash { // a write-off brings no cash
+			if r.held > 0 && h.State.Cash > r.cash { // a write-off brings no cash
 				r.Text = fmt.Sprintf("closed its position of %s, and the trade's PnL is %s. "+
 					"Apart from any remainder too small to sell, %s",
-					k.units.Quantity(r.held.String()), k.units.PnL(k.State.TradePnL.String()), r.Text)
+					h.units.Quantity(r.held.String()), h.units.PnL(h.State.TradePnL.String()), r.Text)
 			}
 		}
-		k.respond(r)
+		h.respond(r)
 	}
-	k.responses = nil
+	h.responses = nil
 }
 
 // awaitsBlock reports whether the next blocks of a chain decide if a flatten succeeds. Its response waits
 // for them, so that the command does not report a healthy sale as a failure.
-func (k *Handler) awaitsBlock() bool {
-	u := k.Orders.Unresolved()
-	inForce := k.State.Latch.Flattened && k.State.Halted == ""
+func (h *Handler) awaitsBlock() bool {
+	u := h.Orders.Unresolved()
+	inForce := h.State.Latch.Flattened && h.State.Halted == ""
 	return inForce && u.UnderWay() && u.Err == "" && (u.Side == core.Buy || u.Side == core.Sell && !u.Mined())
 }
 
 // AfterPoll responds to the flattens that have waited for a block. Call it after work between ticks.
-func (k *Handler) AfterPoll() { k.confirmFlatten() }
+func (h *Handler) AfterPoll() { h.confirmFlatten() }

@@ -13,26 +13,26 @@ import (
 
 // takeReduce records a reduce, and queues the response. A refused reduce is recorded without its
 // share, which uses up its serial number. Otherwise its annotation would sell at some later time.
-func (k *Handler) takeReduce(ms int64, request command.Request) error {
+func (h *Handler) takeReduce(ms int64, request command.Request) error {
 	asked, _ := controlcmd.ParseReduction(request.Argument) // both the inbox and ParseControl have checked it
 	c := core.Command{Control: controlcmd.Reduce, Serial: request.Serial}
-	r := response{request: request, held: k.State.Position.Qty, cash: k.State.Cash}
-	if why := k.refuseReduce(asked); why != "" {
+	r := response{request: request, held: h.State.Position.Qty, cash: h.State.Cash}
+	if why := h.refuseReduce(asked); why != "" {
 		r.Text = "no part is sold, because " + why
 	} else {
 		c.KeepShare = fixed.Value(asked.KeepPercent) * (fixed.One / 100)
 	}
-	logging.Narrated(k.Log).Info("manual request", "verb", string(request.Control), "argument", request.Argument)
-	if err := k.Commit(ms, &c); err != nil {
+	logging.Narrated(h.Log).Info("manual request", "verb", string(request.Control), "argument", request.Argument)
+	if err := h.Commit(ms, &c); err != nil {
 		return err
 	}
-	k.reductions = append(k.reductions, r)
+	h.reductions = append(h.reductions, r)
 	return nil
 }
 
 // refuseReduce returns why no tick is asked to sell the part, or "".
-func (k *Handler) refuseReduce(asked controlcmd.Reduction) string {
-	switch s := k.State; {
+func (h *Handler) refuseReduce(asked controlcmd.Reduction) string {
+	switch s := h.State; {
 	case s.Halted != "":
 		return "the agent is halted. Resume it first"
 	case s.Open != nil && s.Open.Side == core.Buy:
@@ -50,27 +50,27 @@ func (k *Handler) refuseReduce(asked controlcmd.Reduction) string {
 
 // confirmReductions responds to the reduce requests once the tick's orders have their outcomes.
 // judged is what that tick has made of the share.
-func (k *Handler) confirmReductions(judged core.PartialExit) {
-	for _, r := range k.reductions {
+func (h *Handler) confirmReductions(judged core.PartialExit) {
+	for _, r := range h.reductions {
 		if r.Text == "" {
-			r.Text, r.Done = k.describeReduction(&r, judged)
+			r.Text, r.Done = h.describeReduction(&r, judged)
 		}
-		k.respond(r)
+		h.respond(r)
 	}
-	k.reductions = nil
+	h.reductions = nil
 }
 
 // describeReduction returns the result of a reduce that was not refused, and whether the position
 // has reached its share.
-func (k *Handler) describeReduction(r *response, judged core.PartialExit) (text string, done bool) {
-	s := k.State
-	holds := "The agent holds " + k.units.Quantity(s.Position.Qty.String())
+func (h *Handler) describeReduction(r *response, judged core.PartialExit) (text string, done bool) {
+	s := h.State
+	holds := "The agent holds " + h.units.Quantity(s.Position.Qty.String())
 	sold := ""
 	if qty := r.held - s.Position.Qty; qty > 0 {
 		sold = fmt.Sprintf("sold %s for %s after fees. ",
-			k.units.Quantity(qty.String()), k.units.Money((s.Cash - r.cash).String()))
+			h.units.Quantity(qty.String()), h.units.Money((s.Cash - r.cash).String()))
 	}
-	switch left := s.PartialExit(k.Params, s.LastPrice); {
+	switch left := s.PartialExit(h.Params, s.LastPrice); {
 	case s.Position.Qty == 0:
 		return "the whole position was closed for another reason. See the list of trades", false
 	case s.Halted != "":
@@ -82,7 +82,7 @@ func (k *Handler) describeReduction(r *response, judged core.PartialExit) (text 
 	case left.Denied != "":
 		return sold + holds + ", and sells no more, because " + explain.Reason(left.Denied), false
 	case left.Qty > 0:
-		return sold + k.units.Quantity(left.Qty.String()) + " is still to be sold, and the agent keeps trying. " +
+		return sold + h.units.Quantity(left.Qty.String()) + " is still to be sold, and the agent keeps trying. " +
 			"See the status", false
 	case sold == "":
 		return "nothing more is sold, because the position is already down to that share. " + holds, true

@@ -46,14 +46,14 @@ func Merge(agents []*List, unread ...string) *Portfolio {
 
 // merged returns the rows of all agents in the order in which they ended, with the open positions
 // last, and the agent of each. An agent's own rows keep their order, even if its clock stepped back.
-func (a *Portfolio) merged() (all *List, of []*List) {
+func (p *Portfolio) merged() (all *List, of []*List) {
 	type row struct {
 		trade *Trade
 		of    *List
 		ended int64
 	}
 	var rows []row
-	for _, l := range a.Agents {
+	for _, l := range p.Agents {
 		var ended int64
 		for i := range l.Rows {
 			t := &l.Rows[i]
@@ -82,20 +82,20 @@ func (l *List) market() string {
 }
 
 // label returns an agent's market, with its name if another agent has that market too.
-func (a *Portfolio) label(l *List) string {
-	if slices.ContainsFunc(a.Agents, func(other *List) bool { return other != l && other.market() == l.market() }) {
+func (p *Portfolio) label(l *List) string {
+	if slices.ContainsFunc(p.Agents, func(other *List) bool { return other != l && other.market() == l.market() }) {
 		return l.market() + " (" + line(l.Name) + ")"
 	}
 	return l.market()
 }
 
-func (a *Portfolio) mixesModes() bool {
-	return slices.ContainsFunc(a.Agents, func(l *List) bool { return l.Mode != a.Agents[0].Mode })
+func (p *Portfolio) mixesModes() bool {
+	return slices.ContainsFunc(p.Agents, func(l *List) bool { return l.Mode != p.Agents[0].Mode })
 }
 
-func (a *Portfolio) heading() string {
+func (p *Portfolio) heading() string {
 	var text strings.Builder
-	for _, l := range a.Agents {
+	for _, l := range p.Agents {
 		text.WriteString(l.heading())
 	}
 	return text.String()
@@ -103,10 +103,10 @@ func (a *Portfolio) heading() string {
 
 // Table is [List.Table] for all agents, with the market in the first column. If the agents differ in their
 // mode, that is the second column.
-func (a *Portfolio) Table() [][]string {
-	all, of := a.merged()
+func (p *Portfolio) Table() [][]string {
+	all, of := p.merged()
 	table := all.table(of)
-	if a.mixesModes() {
+	if p.mixesModes() {
 		table[0] = slices.Insert(table[0], 0, "mode")
 		for i, l := range of {
 			table[i+1] = slices.Insert(table[i+1], 0, line(status.Mode(l.Mode)))
@@ -114,38 +114,38 @@ func (a *Portfolio) Table() [][]string {
 	}
 	table[0] = slices.Insert(table[0], 0, "market")
 	for i, l := range of {
-		table[i+1] = slices.Insert(table[i+1], 0, a.label(l))
+		table[i+1] = slices.Insert(table[i+1], 0, p.label(l))
 	}
 	return table
 }
 
 // Print writes the trades for a terminal, with the sums of each market and their total.
-func (a *Portfolio) Print(out io.Writer) error {
+func (p *Portfolio) Print(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, a.heading())
-	for _, row := range a.Table() {
+	fmt.Fprintln(w, p.heading())
+	for _, row := range p.Table() {
 		fmt.Fprintln(w, strings.Join(row, "\t"))
 	}
 	fmt.Fprintln(w)
-	all, _ := a.merged()
+	all, _ := p.merged()
 	money := all.money()
-	for _, l := range a.Agents {
-		fmt.Fprintf(w, "%s\t%s\n", a.label(l), l.sums(money))
+	for _, l := range p.Agents {
+		fmt.Fprintf(w, "%s\t%s\n", p.label(l), l.sums(money))
 	}
-	for _, name := range a.Unread {
+	for _, name := range p.Unread {
 		fmt.Fprintf(w, "%s\tunknown\n", line(name))
 	}
-	for _, part := range a.parts() {
+	for _, part := range p.parts() {
 		total := "unknown"
 		if part.RealizedPnL != nil {
 			total = (&List{Quote: part.Agents[0].Quote, RealizedPnL: *part.RealizedPnL, Fees: *part.Fees}).sums(money)
 		}
 		label := "total"
-		if a.mixesModes() {
+		if p.mixesModes() {
 			label += " " + line(status.Mode(part.Agents[0].Mode))
 		}
-		if len(a.Unread) > 0 && part.RealizedPnL != nil {
-			total += " (without " + line(strings.Join(a.Unread, ", ")) + ")"
+		if len(p.Unread) > 0 && part.RealizedPnL != nil {
+			total += " (without " + line(strings.Join(p.Unread, ", ")) + ")"
 		}
 		fmt.Fprintf(w, "%s\t%s\n", label, total)
 	}
@@ -153,12 +153,12 @@ func (a *Portfolio) Print(out io.Writer) error {
 }
 
 // parts returns a portfolio for each mode and quote currency, or only a if all agents are unread.
-func (a *Portfolio) parts() (parts []*Portfolio) {
-	if len(a.Agents) == 0 && len(a.Unread) > 0 {
-		return []*Portfolio{a}
+func (p *Portfolio) parts() (parts []*Portfolio) {
+	if len(p.Agents) == 0 && len(p.Unread) > 0 {
+		return []*Portfolio{p}
 	}
 	lists := map[string][]*List{}
-	for _, l := range a.Agents {
+	for _, l := range p.Agents {
 		key := l.Mode + " " + l.Quote
 		lists[key] = append(lists[key], l)
 	}

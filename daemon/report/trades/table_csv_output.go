@@ -30,8 +30,8 @@ func Time(ms int64) string {
 func (l *List) WriteCSV(out, warn io.Writer) error { return Merge([]*List{l}).WriteCSV(out, warn) }
 
 // WriteCSV is [List.WriteCSV] for all agents.
-func (a *Portfolio) WriteCSV(out, warn io.Writer) error {
-	if _, err := io.WriteString(warn, a.heading()); err != nil {
+func (p *Portfolio) WriteCSV(out, warn io.Writer) error {
+	if _, err := io.WriteString(warn, p.heading()); err != nil {
 		return err
 	}
 	out = terminal.Exact(out)
@@ -43,7 +43,7 @@ func (a *Portfolio) WriteCSV(out, warn io.Writer) error {
 		"proceeds", "fees", "base_fees", "gas", "pnl", "burned", "exit_reason", "buy_orders", "sell_orders", "agent",
 		"mode", "note", "entry_tick", "entry_why", "exit_why", "joined", "left", "written_off",
 	}}
-	all, of := a.merged()
+	all, of := p.merged()
 	for i, l := range of {
 		for sale := range all.Rows[i].Sales() {
 			records = append(records, l.record(&sale))

@@ -38,63 +38,63 @@ const unlimited = fixed.Value(-1)
 
 // Check returns an error if the owner does not allow the market, or if a limit cannot be applied to
 // it. A limit of 0 passes, so that an agent that may buy nothing can still start and sell.
-func (b SpendLimit) Check() error { return b.Allow(0) }
+func (l SpendLimit) Check() error { return l.Allow(0) }
 
 // Allow returns an error if one order may not cost that much, in quote units. It records nothing.
-func (b SpendLimit) Allow(cost fixed.Value) error {
-	_, err := b.allow(cost)
+func (l SpendLimit) Allow(cost fixed.Value) error {
+	_, err := l.allow(cost)
 	return err
 }
 
 // Fits returns an error if a buy of qty at a limit price would be denied even as the first of its day.
 // It records nothing.
-func (b SpendLimit) Fits(qty, limit fixed.Value) error {
+func (l SpendLimit) Fits(qty, limit fixed.Value) error {
 	cost, err := qty.Mul(limit, fixed.Ceil)
 	if err != nil {
 		return fmt.Errorf("the cost of the buy: %w", err)
 	}
-	daily, err := b.allow(cost)
+	daily, err := l.allow(cost)
 	if err == nil && daily != unlimited && cost > daily {
-		return b.denied(MaxDailyBuys, cost)
+		return l.denied(MaxDailyBuys, cost)
 	}
 	return err
 }
 
 // Daily reports whether the owner limits a day's buys.
-func (b SpendLimit) Daily() bool { return b.Key.has(MaxDailyBuys) }
+func (l SpendLimit) Daily() bool { return l.Key.has(MaxDailyBuys) }
 
 // allow implements Allow, and returns the limit of a day's buys.
-func (b SpendLimit) allow(cost fixed.Value) (daily fixed.Value, err error) {
+func (l SpendLimit) allow(cost fixed.Value) (daily fixed.Value, err error) {
 	// Any limit makes allowed-markets mandatory. Otherwise an editor of the manifest could spend
 	// the allowed amount on any coin.
-	if !b.Required && !slices.ContainsFunc([]string{AllowedMarkets, MaxOrder, MaxDailyBuys}, b.Key.has) {
+	if !l.Required && !slices.ContainsFunc([]string{AllowedMarkets, MaxOrder, MaxDailyBuys}, l.Key.has) {
 		return unlimited, nil
 	}
-	if err := b.Key.holds(AllowedMarkets, b.Market); err != nil {
+	if err := l.Key.holds(AllowedMarkets, l.Market); err != nil {
 		return 0, err
 	}
-	most, err := b.amount(MaxOrder, b.Required)
+	most, err := l.amount(MaxOrder, l.Required)
 	if err != nil {
 		return 0, err
 	}
 	if most != unlimited && cost > most {
-		return 0, b.denied(MaxOrder, cost)
+		return 0, l.denied(MaxOrder, cost)
 	}
-	return b.amount(MaxDailyBuys, false)
+	return l.amount(MaxDailyBuys, false)
 }
 
-func (b SpendLimit) quote() string {
-	_, quote, _ := strings.Cut(b.Market, "/")
+func (l SpendLimit) quote() string {
+	_, quote, _ := strings.Cut(l.Market, "/")
 	return quote
 }
 
-func (b SpendLimit) denied(limit string, needed fixed.Value) error {
-	return &DeniedError{File: b.Key, Limit: limit, Wanted: fmt.Sprintf("at least %s %s", needed, b.quote())}
+func (l SpendLimit) denied(limit string, needed fixed.Value) error {
+	return &DeniedError{File: l.Key, Limit: limit, Wanted: fmt.Sprintf("at least %s %s", needed, l.quote())}
 }
 
 // amount returns a limit's amount of the quote asset.
-func (b SpendLimit) amount(limit string, required bool) (fixed.Value, error) {
-	values, err := b.Key.limit(limit)
+func (l SpendLimit) amount(limit string, required bool) (fixed.Value, error) {
+	values, err := l.Key.limit(limit)
 	missing := errors.Is(err, fs.ErrNotExist)
 	switch {
 	case missing && !required:
@@ -107,18 +107,18 @@ func (b SpendLimit) amount(limit string, required bool) (fixed.Value, error) {
 		amount, err := fixed.Parse(pair[0])
 		if err != nil || amount < 0 || len(pair) < 2 {
 			return 0, fmt.Errorf("%s: expected amounts of at least 0, each followed by its asset, such as 5000 %s, "+
-				"found another text", b.Key.sibling(limit), b.quote())
+				"found another text", l.Key.sibling(limit), l.quote())
 		}
-		if !strings.EqualFold(pair[1], b.quote()) {
+		if !strings.EqualFold(pair[1], l.quote()) {
 			continue
 		}
 		if found != unlimited {
-			return 0, fmt.Errorf("%s: expected one amount of %s, found several", b.Key.sibling(limit), b.quote())
+			return 0, fmt.Errorf("%s: expected one amount of %s, found several", l.Key.sibling(limit), l.quote())
 		}
 		found = amount
 	}
 	if found == unlimited {
-		return 0, &DeniedError{File: b.Key, Limit: limit, Wanted: "an amount of " + b.quote(), Missing: missing}
+		return 0, &DeniedError{File: l.Key, Limit: limit, Wanted: "an amount of " + l.quote(), Missing: missing}
 	}
 	return found, nil
 }
@@ -141,21 +141,21 @@ type journal struct {
 // Spend returns an error if the owner does not allow the buy. Otherwise the buy is durably counted,
 // whether or not it fills later. listed are the buys of Day(now) that the venue reports, which the
 // journal may lack.
-func (b SpendLimit) Spend(now time.Time, buy Buy, listed ...Buy) error {
-	daily, err := b.allow(buy.Cost)
+func (l SpendLimit) Spend(now time.Time, buy Buy, listed ...Buy) error {
+	daily, err := l.allow(buy.Cost)
 	if err != nil || daily == unlimited {
 		return err
 	}
-	lock, err := b.lock()
+	lock, err := l.lock()
 	if err != nil {
 		return fmt.Errorf("%s: recording the buy: %w", MaxDailyBuys, err)
 	}
 	defer lock.Close()
-	j, err := b.read(Day(now))
+	j, err := l.read(Day(now))
 	if err != nil {
 		return fmt.Errorf("%s: reading the day's buys: %w", MaxDailyBuys, err)
 	}
-	asset := strings.ToLower(b.quote())
+	asset := strings.ToLower(l.quote())
 	buys := j.Buys[asset]
 	for _, each := range append(slices.Clip(listed), buy) {
 		if i := slices.IndexFunc(buys, func(known Buy) bool { return known.ID == each.ID }); i >= 0 {
@@ -171,10 +171,10 @@ func (b SpendLimit) Spend(now time.Time, buy Buy, listed ...Buy) error {
 		}
 	}
 	if sum > daily {
-		return b.denied(MaxDailyBuys, sum)
+		return l.denied(MaxDailyBuys, sum)
 	}
 	j.Buys[asset] = buys
-	if err := b.write(j); err != nil {
+	if err := l.write(j); err != nil {
 		return fmt.Errorf("%s: recording the buy: %w", MaxDailyBuys, err)
 	}
 	return nil
@@ -185,8 +185,8 @@ func (b SpendLimit) Spend(now time.Time, buy Buy, listed ...Buy) error {
 const lockWait = 2 * time.Second
 
 // lock excludes other agents from the journal until the file is closed, or the process ends.
-func (b SpendLimit) lock() (*os.File, error) {
-	f, err := os.OpenFile(b.Journal+".lock", os.O_CREATE|os.O_RDWR, 0o600)
+func (l SpendLimit) lock() (*os.File, error) {
+	f, err := os.OpenFile(l.Journal+".lock", os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, err
 	}
@@ -196,20 +196,20 @@ func (b SpendLimit) lock() (*os.File, error) {
 			return f, nil
 		}
 	}
-	return nil, errors.Join(fmt.Errorf("%s is still locked after %v: %w", b.Journal, lockWait, err), f.Close())
+	return nil, errors.Join(fmt.Errorf("%s is still locked after %v: %w", l.Journal, lockWait, err), f.Close())
 }
 
 // read returns the journal of a day. A journal from a later day is returned too, so that setting
 // the clock back does not reset the limit.
-func (b SpendLimit) read(day time.Time) (journal, error) {
+func (l SpendLimit) read(day time.Time) (journal, error) {
 	var j journal
-	text, err := os.ReadFile(b.Journal)
+	text, err := os.ReadFile(l.Journal)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:
 		return j, err
 	case json.Unmarshal(text, &j) != nil || j.Buys == nil:
-		return j, fmt.Errorf("%s is damaged: delete it to restart the count", b.Journal)
+		return j, fmt.Errorf("%s is damaged: delete it to restart the count", l.Journal)
 	}
 	if j.Day.Before(day) {
 		j = journal{Day: day, Buys: map[string][]Buy{}}
@@ -217,15 +217,15 @@ func (b SpendLimit) read(day time.Time) (journal, error) {
 	return j, nil
 }
 
-func (b SpendLimit) write(j journal) error {
+func (l SpendLimit) write(j journal) error {
 	text, err := json.Marshal(j)
 	if err != nil {
 		return err
 	}
-	if err := durable.Replace(b.Journal, text); err != nil {
+	if err := durable.Replace(l.Journal, text); err != nil {
 		return err
 	}
-	return durable.SyncFolder(filepath.Dir(b.Journal))
+	return durable.SyncFolder(filepath.Dir(l.Journal))
 }
 
 // Spender applies a SpendLimit to the buys of one process at an exchange. The journal is lost with its

@@ -62,11 +62,11 @@ func (f File) WalletSpendLimit(base, quote, journal string) SpendLimit {
 
 // Decimals returns the decimals of a wallet's quote token, as the key's owner states them. They
 // must not come from a node, which could inflate the spending limits by lying.
-func (b SpendLimit) Decimals() (int64, error) {
-	n, err := b.amount(TokenDecimals, true)
+func (l SpendLimit) Decimals() (int64, error) {
+	n, err := l.amount(TokenDecimals, true)
 	if err != nil || n%fixed.One != 0 {
 		return 0, fmt.Errorf("%s: expected the quote token's decimals once, followed by its address, such as 6 %s",
-			b.Key.sibling(TokenDecimals), b.quote())
+			l.Key.sibling(TokenDecimals), l.quote())
 	}
 	return int64(n / fixed.One), nil
 }

@@ -58,18 +58,18 @@ func Command() *cobra.Command {
 }
 
 // run validates the whole file, as taud run does, and then checks the selected agents.
-func (a *checkFlags) run(c *cobra.Command) error {
-	if a.trade && !a.atVenue {
+func (f *checkFlags) run(c *cobra.Command) error {
+	if f.trade && !f.atVenue {
 		return errors.New("--trade needs --venue")
 	}
-	if a.Machine.SecretsDir == "-" {
+	if f.Machine.SecretsDir == "-" {
 		secrets, err := readSecrets(c.InOrStdin())
 		if err != nil {
 			return err
 		}
-		a.secrets = secrets
+		f.secrets = secrets
 	}
-	whole, err := manifest.ReadPortfolio(a.File, a.Machine)
+	whole, err := manifest.ReadPortfolio(f.File, f.Machine)
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	if err := errors.Join(whole.CheckPolicy(), portfolio.Check(configs)); err != nil {
 		return err
 	}
-	selected, err := whole.Select(a.Agent)
+	selected, err := whole.Select(f.Agent)
 	if err != nil {
 		return err
 	}
@@ -88,57 +88,57 @@ func (a *checkFlags) run(c *cobra.Command) error {
 	var problems Findings
 	for _, file := range selected.Agents {
 		cfg := configs[slices.Index(whole.Agents, file)]
-		s, err := a.setup(cfg)
+		s, err := f.setup(cfg)
 		if err != nil {
 			problems.Add(cfg, strings.Split(err.Error(), "\n")...)
 			continue
 		}
-		s.InCluster = a.secrets != nil || state.InPod()
+		s.InCluster = f.secrets != nil || state.InPod()
 		setups = append(setups, s)
 	}
 	if lines := problems.Lines(len(setups)); len(lines) > 0 {
 		return errors.New(strings.Join(lines, "\n"))
 	}
-	a.warn(c, setups, configs)
-	binaries, err := a.tryBinaries(c.Context(), setups)
+	f.warn(c, setups, configs)
+	binaries, err := f.tryBinaries(c.Context(), setups)
 	if err != nil {
 		return err
 	}
 	p := terminal.NewPrinter(c.OutOrStdout())
-	p.Linef("%s is valid", a.File)
+	p.Linef("%s is valid", f.File)
 	p.Linef("%s", portfolio.DescribeSums(configs))
-	if rise := portfolio.DescribeRise(a.File, a.Machine, configs); rise != "" {
+	if rise := portfolio.DescribeRise(f.File, f.Machine, configs); rise != "" {
 		p.Linef("%s", rise)
 	}
 	p.Linef("")
-	if len(setups) == 1 && !a.atVenue {
-		err = a.describeAgent(c.Context(), p, selected.Agents[0], setups[0])
+	if len(setups) == 1 && !f.atVenue {
+		err = f.describeAgent(c.Context(), p, selected.Agents[0], setups[0])
 	} else {
-		err = a.describePortfolio(c.Context(), p, setups)
+		err = f.describePortfolio(c.Context(), p, setups)
 	}
 	if err != nil {
 		return err
 	}
 	var held error
-	if a.secrets == nil { // otherwise the ledgers are in a cluster
-		held = a.printEdits(p, c.ErrOrStderr(), setups)
+	if f.secrets == nil { // otherwise the ledgers are in a cluster
+		held = f.printEdits(p, c.ErrOrStderr(), setups)
 	}
 	printTopics(p, binaries)
 	printTopics(p, sharedKeyLines(configs))
-	printTopics(p, a.tryPrograms(c.Context(), c.ErrOrStderr(), setups))
-	if a.secrets != nil {
+	printTopics(p, f.tryPrograms(c.Context(), c.ErrOrStderr(), setups))
+	if f.secrets != nil {
 		p.Linef("%-15s %s", "not checked", "the strategy's program, the archive, and whether a pod is using this key")
 	}
-	return errors.Join(a.tryVenues(c, p, setups, configs), held)
+	return errors.Join(f.tryVenues(c, p, setups, configs), held)
 }
 
 // tryVenues runs the checks of --venue and --trade, if they were asked for.
-func (a *checkFlags) tryVenues(
+func (f *checkFlags) tryVenues(
 	c *cobra.Command, p *terminal.Printer, setups []*agent.Setup, configs []*config.Config,
 ) error {
-	if a.trade {
+	if f.trade {
 		answers := c.InOrStdin()
-		if a.secrets != nil {
+		if f.secrets != nil {
 			tty, err := os.Open("/dev/tty")
 			if err != nil {
 				return fmt.Errorf("--trade needs a terminal to ask on, as the Secrets take the input (%w)", err)
@@ -148,38 +148,38 @@ func (a *checkFlags) tryVenues(
 		}
 		return checkTrade(c.Context(), answers, p, setups, configs)
 	}
-	if a.atVenue {
+	if f.atVenue {
 		return checkVenues(c.Context(), p, setups, configs)
 	}
 	return p.Err()
 }
 
 // setup checks an agent's trading hours, and what it needs besides its manifest.
-func (a *checkFlags) setup(c *config.Config) (*agent.Setup, error) {
+func (f *checkFlags) setup(c *config.Config) (*agent.Setup, error) {
 	if err := c.CheckHours(); err != nil {
 		return nil, err
 	}
-	if a.secrets != nil {
-		if err := a.secrets.provide(c); err != nil {
+	if f.secrets != nil {
+		if err := f.secrets.provide(c); err != nil {
 			return nil, err
 		}
 		return agent.NewUncheckedSetup(c)
 	}
-	if a.manifestOnly {
+	if f.manifestOnly {
 		return agent.NewUncheckedSetup(c)
 	}
 	return agent.NewSetup(c)
 }
 
 // tryBinaries runs the Tau binary of each agent that has one, and returns a line for each.
-func (a *checkFlags) tryBinaries(ctx context.Context, setups []*agent.Setup) (lines [][2]string, _ error) {
+func (f *checkFlags) tryBinaries(ctx context.Context, setups []*agent.Setup) (lines [][2]string, _ error) {
 	const topic = "Tau binary"
 	for _, s := range setups {
 		c := s.Config
 		if c.Engine.Type == config.EngineEmbedded {
 			continue
 		}
-		if a.manifestOnly || a.secrets != nil || state.InPod() { // A pod has no memory for a second set of processes.
+		if f.manifestOnly || f.secrets != nil || state.InPod() { // A pod has no memory for a second set of processes.
 			return [][2]string{{topic, "not tried"}}, nil
 		}
 		t, err := engine.Try(ctx, c, s.Texts)
@@ -194,8 +194,8 @@ func (a *checkFlags) tryBinaries(ctx context.Context, setups []*agent.Setup) (li
 }
 
 // warn prints the warnings about some agents of a file.
-func (a *checkFlags) warn(c *cobra.Command, setups []*agent.Setup, file []*config.Config) {
-	readsLedgers := !a.atVenue && !state.InPod() // the preflight has a row for them
+func (f *checkFlags) warn(c *cobra.Command, setups []*agent.Setup, file []*config.Config) {
+	readsLedgers := !f.atVenue && !state.InPod() // the preflight has a row for them
 	var found Findings
 	for _, s := range setups {
 		found.Add(s.Config, Warnings(c.Context(), s)...)
@@ -205,7 +205,7 @@ func (a *checkFlags) warn(c *cobra.Command, setups []*agent.Setup, file []*confi
 	}
 	lines := slices.Concat(found.Lines(len(setups)), unusedAllocations(file))
 	if readsLedgers {
-		for _, stray := range state.Strays(a.DataDir(), file[0].Paths.LedgerDir, file[0].Portfolio...) {
+		for _, stray := range state.Strays(f.DataDir(), file[0].Paths.LedgerDir, file[0].Portfolio...) {
 			lines = append(lines, stray.Text)
 		}
 	}
@@ -215,7 +215,7 @@ func (a *checkFlags) warn(c *cobra.Command, setups []*agent.Setup, file []*confi
 }
 
 // describeAgent prints one agent in full, and tries its archive.
-func (a *checkFlags) describeAgent(
+func (f *checkFlags) describeAgent(
 	ctx context.Context, p *terminal.Printer, file *manifest.File, s *agent.Setup,
 ) error {
 	c := s.Config
@@ -224,12 +224,12 @@ func (a *checkFlags) describeAgent(
 		return err
 	}
 	printTopics(p, meaning(ctx, s, budgetUsedLines(c))) //nolint:contextcheck // a partial replay is of no use
-	if !a.manifestOnly {
+	if !f.manifestOnly {
 		printTopics(p, credentialLines(c))
 	}
 	p.Linef("%-15s %s", "state folder", c.Paths.StateDir)
 	p.Linef("%-15s %s", "ledger", ledgerGrowth(c, &td.Spec.Ledger))
-	if c.Ledger.Archive != "" && !a.manifestOnly && a.secrets == nil {
+	if c.Ledger.Archive != "" && !f.manifestOnly && f.secrets == nil {
 		if err := checkArchive(ctx, p, c); err != nil {
 			return err
 		}

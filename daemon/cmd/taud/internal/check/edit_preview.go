@@ -21,10 +21,10 @@ import (
 
 // printEdits compares each agent's manifest with its ledger, and prints what a restart would change.
 // It fails if a restart would not apply an edit.
-func (a *checkFlags) printEdits(p *terminal.Printer, warnings io.Writer, setups []*agent.Setup) (failure error) {
+func (f *checkFlags) printEdits(p *terminal.Printer, warnings io.Writer, setups []*agent.Setup) (failure error) {
 	for _, s := range setups {
 		c := s.Config
-		if err := portfolio.CheckEditedLimits(a.File, a.Machine, c); err != nil {
+		if err := portfolio.CheckEditedLimits(f.File, f.Machine, c); err != nil {
 			held := []string{"is held back, so " + c.Name + " buys nothing", err.Error()}
 			printTopics(p, underTopic("this edit", held))
 			failure = errEditHeld

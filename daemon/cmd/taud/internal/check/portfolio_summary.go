@@ -49,7 +49,7 @@ func (f *Findings) Lines(all int) (lines []string) {
 }
 
 // describePortfolio prints a row for each agent and what they add up to, and tries their archives.
-func (a *checkFlags) describePortfolio(ctx context.Context, p *terminal.Printer, setups []*agent.Setup) error {
+func (f *checkFlags) describePortfolio(ctx context.Context, p *terminal.Printer, setups []*agent.Setup) error {
 	table, total, err := amountsTable(ctx, setups)
 	if err != nil {
 		return err
@@ -94,7 +94,7 @@ func (a *checkFlags) describePortfolio(ctx context.Context, p *terminal.Printer,
 	))
 	var failed []error
 	for _, s := range setups {
-		if s.Config.Ledger.Archive == "" || a.manifestOnly || a.secrets != nil {
+		if s.Config.Ledger.Archive == "" || f.manifestOnly || f.secrets != nil {
 			continue
 		}
 		if err := checkArchive(ctx, p, s.Config); err != nil {

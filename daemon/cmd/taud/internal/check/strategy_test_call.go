@@ -22,12 +22,12 @@ const (
 
 // tryPrograms makes a test call to each strategy program, and returns the results. Agents with the
 // same command share the first one's call, because a program may take seconds to start.
-func (a *checkFlags) tryPrograms(ctx context.Context, stderr io.Writer, setups []*agent.Setup) [][2]string {
+func (f *checkFlags) tryPrograms(ctx context.Context, stderr io.Writer, setups []*agent.Setup) [][2]string {
 	var lines []string
 	for i, s := range setups {
 		command := s.Config.Strategy.Exec
 		sameCommand := func(other *agent.Setup) bool { return slices.Equal(other.Config.Strategy.Exec, command) }
-		runsHere := len(command) > 0 && !a.manifestOnly && !s.InCluster
+		runsHere := len(command) > 0 && !f.manifestOnly && !s.InCluster
 		if !runsHere || slices.ContainsFunc(setups[:i], sameCommand) {
 			continue
 		}

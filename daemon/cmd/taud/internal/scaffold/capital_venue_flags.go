@@ -24,10 +24,10 @@ type portfolioFlags struct {
 	capital, perDay fixed.Value
 }
 
-func (a *portfolioFlags) register(c *cobra.Command) {
-	c.Flags().StringSliceVar(&a.markets, "markets", nil,
+func (f *portfolioFlags) register(c *cobra.Command) {
+	c.Flags().StringSliceVar(&f.markets, "markets", nil,
 		"write an agent for each of these, such as BTC/USD,ETH/USD")
-	c.Flags().StringVar(&a.venue, "venue", "", venueChoices+" (default: kraken, but for USDT and USDC binance, "+
+	c.Flags().StringVar(&f.venue, "venue", "", venueChoices+" (default: kraken, but for USDT and USDC binance, "+
 		"which does not serve the USA, nor reportedly the EU)")
 	c.Flags().String("capital", "",
 		"the money to trade with, split equally between the markets; the default loss limits grow with it")
@@ -37,19 +37,19 @@ func (a *portfolioFlags) register(c *cobra.Command) {
 }
 
 // parse validates the flags, and reads the amounts.
-func (a *portfolioFlags) parse(c *cobra.Command) error {
+func (f *portfolioFlags) parse(c *cobra.Command) error {
 	var errs [3]error
 	if c.Flags().Changed("markets") {
-		errs[0] = checkMarkets(a.markets)
+		errs[0] = checkMarkets(f.markets)
 	}
-	if a.venue != "" && a.markets == nil && !c.Flags().Changed("market") {
-		a.markets = []string{"BTC/USD"}
-		if a.venue == "binance" {
-			a.markets = []string{"BTC/USDT"}
+	if f.venue != "" && f.markets == nil && !c.Flags().Changed("market") {
+		f.markets = []string{"BTC/USD"}
+		if f.venue == "binance" {
+			f.markets = []string{"BTC/USDT"}
 		}
 	}
-	a.capital, errs[1] = positiveAmount(c, "capital")
-	a.perDay, errs[2] = positiveAmount(c, "max-loss-per-day")
+	f.capital, errs[1] = positiveAmount(c, "capital")
+	f.perDay, errs[2] = positiveAmount(c, "max-loss-per-day")
 	return errors.Join(errs[:]...)
 }
 
@@ -81,7 +81,7 @@ const venueChoices = "binance, binance-us or kraken"
 
 // venueFor returns the exchange that --venue names, or else the usual one for the market's
 // currency.
-func (a *portfolioFlags) venueFor(market string) (startingVenue, error) {
+func (f *portfolioFlags) venueFor(market string) (startingVenue, error) {
 	_, quote, _ := strings.Cut(market, "/")
 	usual := "kraken"
 	sources := "[Coinbase, Kraken, Bitstamp]" // these serve the countries that Binance does not
@@ -94,7 +94,7 @@ func (a *portfolioFlags) venueFor(market string) (startingVenue, error) {
 		sources = "[Bitstamp, Kraken]"
 		withBinance = "[Binance, Kraken, Bitstamp]"
 	}
-	switch cmp.Or(a.venue, usual) {
+	switch cmp.Or(f.venue, usual) {
 	case "kraken":
 		return startingVenue{"{kraken: {secretRef: {name: kraken}}}", sources, 80}, nil
 	case "binance-us":
@@ -106,7 +106,7 @@ func (a *portfolioFlags) venueFor(market string) (startingVenue, error) {
 		}
 		return startingVenue{"{binance: {secretRef: {name: binance}}}", withBinance, 10}, nil
 	}
-	return startingVenue{}, fmt.Errorf("--venue: expected %s, found %q", venueChoices, a.venue)
+	return startingVenue{}, fmt.Errorf("--venue: expected %s, found %q", venueChoices, f.venue)
 }
 
 // setIn returns a template with this venue, its fees and its price sources.
@@ -144,7 +144,7 @@ func withSetting(text []byte, key, value string) []byte {
 // resourceOf returns a template with the flags' markets, each with an equal share of the amounts.
 // Shares are rounded down, to cents unless the currency is a coin. It also returns the name of the
 // first agent.
-func (a *portfolioFlags) resourceOf(text []byte) (_ []byte, firstAgent string, _ error) {
+func (f *portfolioFlags) resourceOf(text []byte) (_ []byte, firstAgent string, _ error) {
 	var template struct {
 		Metadata struct{ Name string }
 		Spec     struct {
@@ -161,12 +161,12 @@ func (a *portfolioFlags) resourceOf(text []byte) (_ []byte, firstAgent string, _
 		return nil, "", err
 	}
 	spec := template.Spec
-	sums, err := a.scaled(check.Stakes{Capital: spec.Economics.Capital, PerDay: spec.Risk.PerDay,
+	sums, err := f.scaled(check.Stakes{Capital: spec.Economics.Capital, PerDay: spec.Risk.PerDay,
 		Total: spec.Risk.Total})
 	if err != nil {
 		return nil, "", err
 	}
-	markets := a.markets
+	markets := f.markets
 	if markets == nil {
 		markets = []string{spec.Market}
 	}
@@ -197,22 +197,22 @@ func (a *portfolioFlags) resourceOf(text []byte) (_ []byte, firstAgent string, _
 	totalBps, _ := fixed.MulDiv(shares["maxTotalLoss"], fixed.BpsScale, shares["capital"], fixed.Ceil) // at most 100 %
 	text = withSetting(text, "maxDrawdownBps", strconv.FormatInt(max(int64(totalBps), spec.Risk.DrawdownBps), 10))
 	firstAgent = template.Metadata.Name
-	if a.markets != nil {
-		firstAgent = agentNameFor(a.markets[0])
+	if f.markets != nil {
+		firstAgent = agentNameFor(f.markets[0])
 	}
-	text, err = forMarkets(withObjectsOf(text, firstAgent), a.markets, comment.String())
+	text, err = forMarkets(withObjectsOf(text, firstAgent), f.markets, comment.String())
 	return text, firstAgent, err
 }
 
 // scaled returns the file's capital and loss limits. A limit without a flag is scaled in the
 // template's proportion.
-func (a *portfolioFlags) scaled(template check.Stakes) (sums check.Stakes, err error) {
-	sums.Capital = cmp.Or(a.capital, template.Capital)
+func (f *portfolioFlags) scaled(template check.Stakes) (sums check.Stakes, err error) {
+	sums.Capital = cmp.Or(f.capital, template.Capital)
 	sums.PerDay, err = fixed.MulDiv(sums.Capital, template.PerDay, template.Capital, fixed.Floor)
 	if err != nil {
 		return sums, fmt.Errorf("--capital: %s: %w", sums.Capital, err)
 	}
-	sums.PerDay = cmp.Or(a.perDay, sums.PerDay)
+	sums.PerDay = cmp.Or(f.perDay, sums.PerDay)
 	if sums.PerDay > sums.Capital {
 		return sums, fmt.Errorf("--max-loss-per-day: expected at most the --capital of %s, found %s",
 			sums.Capital, sums.PerDay)
