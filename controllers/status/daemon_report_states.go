@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -181,13 +182,13 @@ func quarantineCause(r *v1alpha1.Report) string {
 	if meaning := fault.Meaning(r.Quarantine.Reason); meaning != "" {
 		return "the agent is quarantined (" + r.Quarantine.Reason + ": " + meaning + ")"
 	}
-	return "the agent is quarantined after a fault (" + orElse(r.Quarantine.Reason, "no reason given") + ")"
+	return "the agent is quarantined after a fault (" + cmp.Or(r.Quarantine.Reason, "no reason given") + ")"
 }
 
 func quarantineEnd(td *v1alpha1.TauDaemon, q v1alpha1.QuarantineReport) string {
 	if q.Release == v1alpha1.ReleaseManual {
 		return fmt.Sprintf("%s. Then run kubectl tau resume %s --incident %s",
-			orElse(fault.Of(q.Reason).Remedy, "review the cause"), td.Name, q.Incident)
+			cmp.Or(fault.Of(q.Reason).Remedy, "review the cause"), td.Name, q.Incident)
 	}
 	return fault.Of(v1alpha1.ReasonQuarantined).Remedy
 }

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -27,7 +28,7 @@ var ledgerFaults = map[string]string{
 
 // ledgerFault returns the cause for a reason to reject a ledger.
 func ledgerFault(reason string) string {
-	return orElse(ledgerFaults[reason], "the ledger can't be trusted")
+	return cmp.Or(ledgerFaults[reason], "the ledger can't be trusted")
 }
 
 // ledgerRemedy returns the next step for a reason to reject the ledger of the named agent.

@@ -1,6 +1,8 @@
 package status
 
 import (
+	"cmp"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -15,7 +17,7 @@ func healthy(v view) metav1.Condition {
 				return false, reason, message
 			}
 		}
-		text := "the daemon found no fault, and has fresh prices from " + orElse(r.Sources.Fresh, "enough sources")
+		text := "the daemon found no fault, and has fresh prices from " + cmp.Or(r.Sources.Fresh, "enough sources")
 		if r.Sources.Excluded != "" {
 			return true, v1alpha1.ReasonSourceExcluded, text + ", but not from " + r.Sources.Excluded
 		}

@@ -33,7 +33,7 @@ func specsProven(v view) metav1.Condition {
 		c.Message = "your Tau specs are the same as the built-in ones, which are already proven"
 		return c
 	}
-	c.Reason = orElse(s.Outcome, v1alpha1.ReasonProving)
+	c.Reason = cmp.Or(s.Outcome, v1alpha1.ReasonProving)
 	c.Message = s.Detail
 	if proof.Outcome(s.Outcome) == proof.Refuted { // Its detail is a table of many lines.
 		c.Message = "to see how the specs can break a safety property, run kubectl tau status " +

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -110,5 +111,5 @@ func blockNotice(r *v1alpha1.Report, code, cause string) string {
 			b = reported
 		}
 	}
-	return orElse(b.Notice, "Not buying, because "+b.Cause()+".")
+	return cmp.Or(b.Notice, "Not buying, because "+b.Cause()+".")
 }
