@@ -22,7 +22,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
-	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/loop/riskpolicy"
@@ -71,8 +71,8 @@ type daemon struct {
 	notifier *notify.Notifier // notifier is nil if no notifications are configured.
 	known    leaseHistory
 	openedLedger
-	archive    *archiving      // archive is nil if the ledger has none.
-	inbox      *requests.Inbox // inbox holds the user's queued commands.
+	archive    *archiving     // archive is nil if the ledger has none.
+	inbox      *command.Inbox // inbox holds the user's queued commands.
 	replayed   *replayedLedger
 	editNotice string // editNotice describes what an edit does to the position, if anything.
 	leadership lease.Leadership
@@ -272,7 +272,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	}
 	d.provisional.Store(ledger.Provisional(d.Config.Paths.LedgerDir))
 	d.archive = d.startArchive(ctx)
-	d.inbox, err = requests.Open(d.Config.Paths.StateDir)
+	d.inbox, err = command.Open(d.Config.Paths.StateDir)
 	if err != nil {
 		return nil, &loop.HaltError{Reason: fault.HaltCommandsUnreadable, Err: err}
 	}

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"time"
 
-	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
@@ -88,7 +88,7 @@ func (a *agent) current(ctx context.Context, query history.Query) (*report.Statu
 	if err != nil {
 		return nil, nil, err
 	}
-	if s.NotReady.Code == wording.Halted && s.Report != nil { // its message tells the owner how to trade on
+	if s.NotReady.Code == status.Halted && s.Report != nil { // its message tells the owner how to trade on
 		s.NotReady.Detail = s.Report.Reason
 	}
 	if !s.Ready() {

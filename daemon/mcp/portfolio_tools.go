@@ -6,7 +6,7 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
-	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
@@ -22,9 +22,9 @@ type row[T any] struct {
 }
 
 type portfolioStatus struct {
-	Markets []row[status]   `json:"markets"`
-	Others  []report.Other  `json:"others,omitempty" jsonschema:"markets that are not traded here; the total has the PnL of those in its currency"`
-	Total   wording.Amounts `json:"total" jsonschema:"the sums over the rows; a sum is unknown if one term is"`
+	Markets []row[agentStatus] `json:"markets"`
+	Others  []report.Other     `json:"others,omitempty" jsonschema:"markets that are not traded here; the total has the PnL of those in its currency"`
+	Total   status.Amounts     `json:"total" jsonschema:"the sums over the rows; a sum is unknown if one term is"`
 }
 
 type portfolioTrades struct {
@@ -56,7 +56,7 @@ func (a *agent) getPortfolioTrades(
 ) (*sdk.CallToolResult, *portfolioTrades, error) {
 	a = a.selected(marketOf(r))
 	out := &portfolioTrades{Markets: eachMarket(ctx, a, (*agent).getTrades, in)}
-	var total wording.Amounts
+	var total status.Amounts
 	total.PnL = sum(out.Markets, func(l *tradeList) (string, string) {
 		return l.RealizedPnL, l.Mode + " " + l.Quote
 	})
@@ -79,7 +79,7 @@ func (a *agent) selected(market string) *agent {
 
 // addOthers adds to total the PnL of the portfolio's other ledgers, such as those of removed agents,
 // and returns them.
-func (a *agent) addOthers(total *wording.Amounts) []report.Other {
+func (a *agent) addOthers(total *status.Amounts) []report.Other {
 	if a.Others == nil {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
-	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
@@ -207,7 +207,7 @@ func (a *agent) complete(ctx context.Context, r *reply, h *history.Response) {
 		r.BreakEven = l.BreakEvenPrice
 	}
 	if r.Time != nil && s.Report.HasBlock(string(r.Reason)) { // A tick's record lacks the end of a loss limit.
-		notes = append(notes, wording.LossesOf(u, s.Report, time.Now().UTC()).NotBuying(r.Reason))
+		notes = append(notes, status.LossesOf(u, s.Report, time.Now().UTC()).NotBuying(r.Reason))
 	}
 	notes = append(notes, r.describeTerms(u, s)...)
 	notes = append(notes, r.describePosition(u, s, h.PendingBuy), a.describeLaterSale(ctx, u, r))
@@ -267,7 +267,7 @@ func (r *reply) describePosition(u explain.Units, s *report.Status, pendingBuy *
 		all = append(all, "it is selling the whole position")
 	}
 	waiting := s.Report.WaitingLong
-	all = append(all, wording.WaitingLong(u, waiting, time.Now()))
+	all = append(all, status.WaitingLong(u, waiting, time.Now()))
 	if pendingBuy != nil && *pendingBuy != (history.Levels{}) {
 		price := cmp.Or(cmp.Or(waiting, &v1alpha1.WaitingLongReport{}).Below, s.Price.Value)
 		all = append(all, "the buy that is pending has "+describeLevels(u, *pendingBuy),

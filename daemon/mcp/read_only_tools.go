@@ -15,7 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
-	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
 )
@@ -23,7 +23,7 @@ import (
 // unknown stands for an amount that the agent cannot confirm.
 const unknown = v1alpha1.QuantityUnknown
 
-type status struct {
+type agentStatus struct {
 	Name             string `json:"name"`
 	Market           string `json:"market" jsonschema:"BASE/QUOTE; quantities are in BASE, and other amounts in QUOTE"`
 	Mode             string `json:"mode"`
@@ -93,7 +93,7 @@ type buyRequest struct {
 
 func (a *agent) getStatus(
 	ctx context.Context, _ *sdk.CallToolRequest, _ struct{},
-) (*sdk.CallToolResult, *status, error) {
+) (*sdk.CallToolResult, *agentStatus, error) {
 	s, h, err := a.current(ctx, lastTick)
 	if err != nil {
 		return nil, nil, err
@@ -101,7 +101,7 @@ func (a *agent) getStatus(
 	r := s.Report
 	row := report.Summarize([]report.Status{*s}).Agents[0]
 	amounts := row.Amounts
-	out := &status{
+	out := &agentStatus{
 		from:             s,
 		UserMustAct:      row.MustAct,
 		Name:             h.Agent.Name,
@@ -129,7 +129,7 @@ func (a *agent) getStatus(
 	}
 	if holds := r.Position.Cost != ""; holds || r.OracleFresh {
 		out.Price = cmp.Or(s.Price.Value, unknown)
-		out.PriceAge = cmp.Or(wording.Age(s.Price.Time, time.Now()),
+		out.PriceAge = cmp.Or(status.Age(s.Price.Time, time.Now()),
 			fmt.Sprintf("%.0f s old", max(time.Since(s.Price.Time), 0).Seconds()))
 	}
 	if b := r.BuyRequest; b != nil {
@@ -143,8 +143,8 @@ func (a *agent) getStatus(
 	if s.Limits != nil {
 		out.TimeLimit = s.HoldingTimeLeft(h.Agent.IntervalMillis, time.Now())
 	}
-	out.ScaleOut = wording.ScaleOut(explain.UnitsOf(out.Market), r.ScaleOut)
-	out.WaitingLong = wording.WaitingLong(explain.UnitsOf(out.Market), r.WaitingLong, time.Now())
+	out.ScaleOut = status.ScaleOut(explain.UnitsOf(out.Market), r.ScaleOut)
+	out.WaitingLong = status.WaitingLong(explain.UnitsOf(out.Market), r.WaitingLong, time.Now())
 	out.addLosses(r.Losses)
 	out.addProblems(r)
 	if kind := h.Agent.ArtificialPrices; kind != "" {
@@ -164,9 +164,9 @@ func (a *agent) getStatus(
 }
 
 // addLosses adds the loss limits. r is nil if they are unknown.
-func (s *status) addLosses(r *v1alpha1.LossReport) {
+func (s *agentStatus) addLosses(r *v1alpha1.LossReport) {
 	s.Losses = cmp.Or(r, r.Unconfirmed())
-	text := wording.DescribeLosses(explain.UnitsOf(s.Market), r, time.Now().UTC(), "the user's flatten")
+	text := status.DescribeLosses(explain.UnitsOf(s.Market), r, time.Now().UTC(), "the user's flatten")
 	s.LossLimits = explain.Sentences(text.Lines()...)
 }
 
@@ -176,7 +176,7 @@ func lastDecision(t *history.Tick) string {
 }
 
 // addProblems adds the report's problems, blocks and warnings. Their details may quote an exchange.
-func (s *status) addProblems(r *v1alpha1.Report) {
+func (s *agentStatus) addProblems(r *v1alpha1.Report) {
 	quote := func(text string) string { return s.Untrusted.Add(history.FromOutside, text) }
 	for _, p := range r.Problems {
 		s.Problems = append(s.Problems, problem{
@@ -190,14 +190,14 @@ func (s *status) addProblems(r *v1alpha1.Report) {
 	if r.Quarantine.Active {
 		s.Quarantine = &r.Quarantine
 	}
-	if text := wording.Unguarded(explain.UnitsOf(s.Market), &r.Position); text != "" {
+	if text := status.Unguarded(explain.UnitsOf(s.Market), &r.Position); text != "" {
 		s.Warnings = append(s.Warnings, text)
 	}
 	if r.Anomaly != nil {
 		s.Warnings = append(s.Warnings, r.Anomaly.Code+": "+quote(r.Anomaly.Detail))
 	}
 	if o := r.UnresolvedOrder; o.Progresses() {
-		s.Warnings = append(s.Warnings, wording.Transaction(o))
+		s.Warnings = append(s.Warnings, status.Transaction(o))
 	} else if o != nil {
 		o.LastError = quote(o.LastError)
 		s.Warnings = append(s.Warnings, "a "+o.Describe(time.Now()))

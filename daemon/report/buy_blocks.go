@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
-	wording "github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -23,20 +23,20 @@ var blockKinds = map[fault.BlockKind]v1alpha1.BlockKind{
 
 // blocks returns the reasons why the agent may not buy. It takes the losses and the preflight and
 // policy findings from report.
-func (r *Reporter) blocks(status loop.RunStatus, report *v1alpha1.Report) (all []v1alpha1.Block) {
+func (r *Reporter) blocks(run loop.RunStatus, report *v1alpha1.Report) (all []v1alpha1.Block) {
 	obs := *r.last.record.Obs
-	obs.Blocks = status.CurrentBlocks()
+	obs.Blocks = run.CurrentBlocks()
 	// The user may have resumed since the last tick, so only the state counts for their flatten.
-	obs.Flatten = obs.Flatten && status.Flatten
-	if !status.Reconciling { // It may have ended since the last tick, and the next one may be a day away.
+	obs.Flatten = obs.Flatten && run.Flatten
+	if !run.Reconciling { // It may have ended since the last tick, and the next one may be a day away.
 		obs.Reconciling = ""
 	}
-	units := explain.UnitsAt(status.Boot)
-	losses := wording.LossesOf(units, report, report.Time().UTC())
-	p := &status.Boot.Params
-	decision := r.last.decision.WithLosses(p, status.State, &obs.Account)
-	decision = decision.WithRules(p, status.State, &obs, status.NowMS())
-	blocks := units.Blocks(decision, p, status.State, &obs)
+	units := explain.UnitsAt(run.Boot)
+	losses := status.LossesOf(units, report, report.Time().UTC())
+	p := &run.Boot.Params
+	decision := r.last.decision.WithLosses(p, run.State, &obs.Account)
+	decision = decision.WithRules(p, run.State, &obs, run.NowMS())
+	blocks := units.Blocks(decision, p, run.State, &obs)
 	// List a pending preflight last. It is not the root cause: it runs once the trade ends or the
 	// other blocks clear.
 	i := slices.IndexFunc(blocks, func(b explain.Block) bool { return b.Code == reason.PreflightNotPassed })
@@ -49,12 +49,12 @@ func (r *Reporter) blocks(status loop.RunStatus, report *v1alpha1.Report) (all [
 	for _, b := range blocks {
 		switch b.Code {
 		case reason.Quarantined:
-			if q := &status.State.Quarantine; q.Active && q.Reason == core.RiskHalted {
+			if q := &run.State.Quarantine; q.Active && q.Reason == core.RiskHalted {
 				b.Message = fmt.Sprintf("the agent is quarantined (%s; risk.maxDrawdownBps is %d)",
-					explain.Meaning(q.Reason), status.Boot.Params.Risk.MaxDrawdownBps)
+					explain.Meaning(q.Reason), run.Boot.Params.Risk.MaxDrawdownBps)
 			}
 		case reason.Paused:
-			if status.PausedByRecovery() {
+			if run.PausedByRecovery() {
 				b.Message = "the agent has paused itself after its ledger was restored or replaced"
 				b.Remedy = explain.Sequence("compare its position and its losses with your account", "resume the agent")
 			}
@@ -65,12 +65,12 @@ func (r *Reporter) blocks(status loop.RunStatus, report *v1alpha1.Report) (all [
 		case reason.MaxDailyLoss, reason.MaxTotalLoss:
 			b.Message = cmp.Or(losses.Block(b.Code), b.Message)
 		case reason.Cooldown:
-			if status.State.ResetsAfterUnfilledBuy() { // Nothing was sold, and extra ticks end this within seconds.
+			if run.State.ResetsAfterUnfilledBuy() { // Nothing was sold, and extra ticks end this within seconds.
 				continue
 			}
-			b.Message = cmp.Or(describeCooldown(status, units, report.Time().UTC()), b.Message)
+			b.Message = cmp.Or(describeCooldown(run, units, report.Time().UTC()), b.Message)
 		case reason.AwaitingApproval:
-			if status.Request == nil { // It has expired, and the next tick may be a day away.
+			if run.Request == nil { // It has expired, and the next tick may be a day away.
 				continue
 			}
 		case reason.PreflightNotPassed:
@@ -93,12 +93,12 @@ func (r *Reporter) blocks(status loop.RunStatus, report *v1alpha1.Report) (all [
 
 // describeCooldown says when the cooldown ends. It returns "" if ticks are so frequent that their count is
 // exact enough.
-func describeCooldown(status loop.RunStatus, u explain.Units, now time.Time) string {
+func describeCooldown(run loop.RunStatus, u explain.Units, now time.Time) string {
 	const ends = "the cooldown after the last sale ends at "
-	ticks := status.State.TicksUntilBuy(&status.Boot.Params)
-	switch end := regularTick(status, ticks); {
+	ticks := run.State.TicksUntilBuy(&run.Boot.Params)
+	switch end := regularTick(run, ticks); {
 	case u.SlowTicks():
-		return ends + wording.Clock(end.Add(time.Minute-time.Millisecond), now)
+		return ends + status.Clock(end.Add(time.Minute-time.Millisecond), now)
 	case u.TickMS >= 10_000:
 		second := end.Add(time.Second - time.Millisecond).UTC()
 		return ends + second.Format("15:04:05 UTC") + ", in at most " + u.Span(ticks)
@@ -107,10 +107,10 @@ func describeCooldown(status loop.RunStatus, u explain.Units, now time.Time) str
 }
 
 // regularTick returns when the nth regular tick from now is due.
-func regularTick(status loop.RunStatus, n uint64) time.Time {
-	interval := status.Boot.IntervalMS
-	start := status.State.RegularMS
-	if status.Boot.OnCloses && interval > 0 {
+func regularTick(run loop.RunStatus, n uint64) time.Time {
+	interval := run.Boot.IntervalMS
+	start := run.State.RegularMS
+	if run.Boot.OnCloses && interval > 0 {
 		start -= start % interval
 	}
 	return time.UnixMilli(start + int64(n)*interval)
