@@ -37,7 +37,7 @@ func newOutage(deps *Deps, s *core.State) watch.Timer {
 // outageTickMS returns how long an outage must have lasted to need an extra tick, if it ever does.
 func (l *Loop) outageTickMS() (ms int64, needed bool) {
 	p := &l.boot.Params
-	if recorded := l.state.StaleMS; recorded < p.Outage.GraceMS && l.rechecks() {
+	if recorded := l.state.StaleMS; recorded < p.Outage.GraceMS && l.rechecker.allowed() {
 		return min(recorded+outageStep.Milliseconds(), p.Outage.GraceMS), true
 	}
 	return p.Outage.GraceMS, !l.state.OutlastsOutage(p)

@@ -20,9 +20,9 @@ func (l *Loop) responseWait() proposal.Wait {
 	// tick.
 	mayBuy := !l.state.Strategy.Unanswered.Held
 	switch {
-	case mayBuy && l.Candles != nil && l.candlesWait():
+	case mayBuy && l.Candles != nil && l.rechecker.candlesWait():
 		return proposal.Postpone
-	case l.Executor.Exposed() && l.ticksTimePosition():
+	case l.Executor.Exposed() && ticksTimePosition(l.Specs, &l.boot.Params):
 		return proposal.WaitInTick
 	}
 	return proposal.WaitForLate

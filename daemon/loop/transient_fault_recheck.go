@@ -6,6 +6,9 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/loop/engine"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
+	"github.com/taudaemon/taudaemon/daemon/loop/maintenance"
 )
 
 // This file holds the complete rule by which a bad minute lasts only a minute, even on daily candles:
@@ -50,27 +53,54 @@ const (
 	remotePause  = 20 * time.Second
 )
 
-// rechecks reports whether the loop may now run extra ticks to recover early from transient
+// rechecker remembers the last tick's transient problems, and finds out when one of them has ended.
+type rechecker struct {
+	*Deps
+	state       *core.State
+	params      *core.Params
+	executor    *execution.Executor
+	prices      *prices
+	maintenance *maintenance.Maintainer
+	// idle, lease and blocks return what a tick would find now.
+	idle   func() bool
+	lease  func() core.LeaseState
+	blocks func() []core.Block
+
+	// faults holds the transient problems that the last tick found.
+	faults transientFaults
+}
+
+// allowed reports whether the loop may now run extra ticks to recover early from transient
 // problems.
-func (l *Loop) rechecks() bool {
-	if !l.Rechecks || l.Check == nil || l.Config.Tick.Interval <= outageStep {
+func (r *rechecker) allowed() bool {
+	if !r.Rechecks || r.Check == nil || r.Config.Tick.Interval <= outageStep {
 		return false
 	}
-	return !l.Executor.Exposed() || holdsPosition(&l.state) && !l.ticksTimePosition()
+	return !r.executor.Exposed() || holdsPosition(r.state) && !ticksTimePosition(r.Specs, r.params)
 }
 
 // ticksTimePosition reports whether a kernel's own timer or the liveness monitor limits the holding
 // time. Both count every tick, so a position then gets no extra ticks.
-func (l *Loop) ticksTimePosition() bool { return !l.Specs.LongHold() || !l.boot.Params.HoldIsProgress }
+func ticksTimePosition(specs *engine.Set, p *core.Params) bool {
+	return !specs.LongHold() || !p.HoldIsProgress
+}
+
+// noteFaults remembers the tick's transient problems, and marks obs if one of them makes a signal wait.
+func (r *rechecker) noteFaults(obs *core.Observation) {
+	if r.Rechecks {
+		r.faults = r.faultsIn(obs)
+		obs.TransientFault = !r.faults.faultFree()
+	}
+}
 
 // faultsIn returns the transient problems, such as a lost quorum, that the observation shows.
-func (l *Loop) faultsIn(o *core.Observation) (found transientFaults) {
+func (r *rechecker) faultsIn(o *core.Observation) (found transientFaults) {
 	note := func(t transientFaults, present bool) {
 		if present {
 			found |= t
 		}
 	}
-	limits := l.boot.Params.Freshness
+	limits := r.params.Freshness
 	fresh, _ := guard.Freshness(limits, o.Quotes, o.MS) // An overflow is no quorum.
 	note(noQuorum, !fresh.OK)
 	for i := range o.Quotes {
@@ -81,87 +111,91 @@ func (l *Loop) faultsIn(o *core.Observation) (found transientFaults) {
 	note(clockStepped, o.ClockStepMS != 0)
 	note(notReady, len(o.Blocks) > 0 || o.Lease != core.LeaseHeld)
 	note(reconciling, o.Reconciling != "")
-	note(diskFull, l.maintenance.DiskFull() != "")
-	note(recovering, l.recovers())
+	note(diskFull, r.maintenance.DiskFull() != "")
+	note(recovering, r.recovers())
 	return found
 }
 
 // recovers reports whether a flat agent only needs clean ticks to recover from an anomaly or an
 // unfilled buy.
-func (l *Loop) recovers() bool {
-	s := &l.state
+func (r *rechecker) recovers() bool {
+	s := r.state
 	afterAnomaly := s.Quarantine.Active || s.Echo.Left > 0 || len(s.OutcomeAnomalies) > 0
-	return (afterAnomaly || s.ResetsAfterUnfilledBuy()) && !s.Quarantine.Manual && l.idle()
+	return (afterAnomaly || s.ResetsAfterUnfilledBuy()) && !s.Quarantine.Manual && r.idle()
+}
+
+// candlesWait reports whether new candles are withheld from the strategy until the last tick's
+// transient problems end.
+func (r *rechecker) candlesWait() bool {
+	return !r.faults.faultFree() && !r.executor.Exposed() && r.allowed()
+}
+
+// next returns when a recheck is due, or Never. checked is when the last tick or recheck began, and
+// last is the last tick's decision.
+func (r *rechecker) next(checked time.Duration, last *core.Decision) time.Duration {
+	if !r.allowed() || r.faults == 0 && !r.recovers() {
+		return Never
+	}
+	anomalyLasts := len(last.Anomalies) > 0 && r.state.Quarantine.Since < r.state.Tick
+	if r.faults&(needsPrices|needsAccount) != 0 || anomalyLasts {
+		return checked + remotePause
+	}
+	return checked + recheckPause
+}
+
+// needsTick checks the last tick's problems again. It reports whether one has ended, or only a tick
+// can end it.
+func (r *rechecker) needsTick(ctx context.Context) bool {
+	return r.recovers() || r.faults&^r.faultsIn(r.observeAgain(ctx)) != 0
+}
+
+// observeAgain returns a partial observation, with only what is needed to tell whether the last
+// tick's problems persist.
+func (r *rechecker) observeAgain(ctx context.Context) *core.Observation {
+	ctx, cancel := r.Clock.WithTimeout(ctx, r.InputTime())
+	defer cancel()
+	o := &core.Observation{
+		MS:          r.Clock.Wall().UnixMilli(),
+		Lease:       r.lease(),
+		Blocks:      r.blocks(),
+		Reconciling: r.executor.Reconciling(),
+	}
+	account := func() core.Account { return core.Account{} }
+	if r.faults&needsAccount != 0 {
+		account = async(r.Clock, func() core.Account { return r.executor.Venue.Account(ctx) })
+	}
+	if r.faults&needsPrices != 0 {
+		o.Quotes = r.prices.pollSources(ctx, o.MS, func(ctx context.Context) []guard.Quote {
+			return r.Check(ctx, o.MS)
+		})
+	}
+	if !r.prices.edited.Settled() && len(o.Quotes) > 0 {
+		r.prices.vet(core.Reading{MS: o.MS, Quotes: o.Quotes, Bid: r.prices.askBid(ctx)})
+	}
+	o.Account = account()
+	return o
 }
 
 // takeCandles records the tick's transient problems. It adds the new candles to obs, unless those
 // problems defer them to a later tick.
 func (l *Loop) takeCandles(obs *core.Observation) {
-	if l.Rechecks {
-		l.faults = l.faultsIn(obs)
-		obs.TransientFault = !l.faults.faultFree()
-	}
-	if l.candlesWait() {
+	l.rechecker.noteFaults(obs)
+	if l.rechecker.candlesWait() {
 		l.proposals.WithholdCandles()
 		return
 	}
 	l.proposals.TakeCandles(obs)
 }
 
-// candlesWait reports whether new candles are withheld from the strategy until the last tick's
-// transient problems end.
-func (l *Loop) candlesWait() bool {
-	return !l.faults.faultFree() && !l.Executor.Exposed() && l.rechecks()
-}
-
-// recheckAt returns when recheck is due, or Never.
-func (l *Loop) recheckAt() time.Duration {
-	if !l.rechecks() || l.faults == 0 && !l.recovers() {
-		return Never
-	}
-	anomalyLasts := len(l.decision.Anomalies) > 0 && l.state.Quarantine.Since < l.state.Tick
-	if l.faults&(needsPrices|needsAccount) != 0 || anomalyLasts {
-		return l.due.checked + remotePause
-	}
-	return l.due.checked + recheckPause
-}
-
 // recheck checks the last tick's problems again. It runs an extra tick if one has ended, or if only
 // a tick can end it.
 func (l *Loop) recheck(running context.Context) error {
 	l.due.checked = l.Clock.Boot()
-	if !l.recovers() && l.faults&^l.faultsIn(l.observeAgain(running)) == 0 {
+	if !l.rechecker.needsTick(running) {
 		return nil
 	}
 	l.prepareGates(running)
 	return l.extraTick(running)
-}
-
-// observeAgain returns a partial observation, with only what is needed to tell whether the last
-// tick's problems persist.
-func (l *Loop) observeAgain(ctx context.Context) *core.Observation {
-	ctx, cancel := l.Clock.WithTimeout(ctx, l.InputTime())
-	defer cancel()
-	o := &core.Observation{
-		MS:          l.Clock.Wall().UnixMilli(),
-		Lease:       l.leaseState(),
-		Blocks:      l.Status().CurrentBlocks(),
-		Reconciling: l.Executor.Reconciling(),
-	}
-	account := func() core.Account { return core.Account{} }
-	if l.faults&needsAccount != 0 {
-		account = async(l.Clock, func() core.Account { return l.Executor.Venue.Account(ctx) })
-	}
-	if l.faults&needsPrices != 0 {
-		o.Quotes = l.prices.pollSources(ctx, o.MS, func(ctx context.Context) []guard.Quote {
-			return l.Check(ctx, o.MS)
-		})
-	}
-	if !l.prices.edited.Settled() && len(o.Quotes) > 0 {
-		l.prices.vet(core.Reading{MS: o.MS, Quotes: o.Quotes, Bid: l.prices.askBid(ctx)})
-	}
-	o.Account = account()
-	return o
 }
 
 // extraTick runs a tick between the regular ones.
