@@ -125,7 +125,7 @@ func TestCommandNamesItsAgent(t *testing.T) {
 			if c.liveFile != "" {
 				put(t, dir, "live.yaml", c.liveFile)
 			}
-			code, _, stderr := command(t, append([]string{"flatten", "--wait", "0s"}, strings.Fields(c.args)...)...)
+			code, _, stderr := runCLI(t, append([]string{"flatten", "--wait", "0s"}, strings.Fields(c.args)...)...)
 			if got := strings.Join(asked(dir), " "); got != c.want || code == 0 || !strings.Contains(stderr, c.says) {
 				t.Errorf("expected a request for %q and %q, found one for %q, exit %d, %s",
 					c.want, c.says, got, code, stderr)
@@ -142,7 +142,7 @@ func TestUnusedDefaultManifestDoesNotHideTheAgentThatRuns(t *testing.T) {
 	_, stop := standIn(t, "live.yaml", "eth/live-ETH-USD")
 	defer stop()
 	const want = "--agent eth/live-ETH-USD  (running)"
-	code, _, stderr := command(t, "flatten", "--wait", "0s")
+	code, _, stderr := runCLI(t, "flatten", "--wait", "0s")
 	if code == 0 || len(asked(dir)) > 0 || !strings.Contains(stderr, want) {
 		t.Errorf("expected no request and %q, found requests for %q, exit %d, %s", want, asked(dir), code, stderr)
 	}
@@ -186,7 +186,7 @@ func TestWithAnyAgentsACommandReachesOnlyTheOneThatItNamesLong(t *testing.T) {
 			file = filepath.Join(dir, "1.yaml")
 			args = append(args, "--agent", agents[0])
 		}
-		_, stdout, stderr := command(t, append(args, "--config", file)...)
+		_, stdout, stderr := runCLI(t, append(args, "--config", file)...)
 		id, _ := agentspec.ParseIdentity(agents[0])
 		if got := asked(dir); !slices.Equal(got, agents[:1]) || !strings.HasPrefix(stdout+stderr, id.String()+": ") {
 			rt.Fatalf("expected a request for %s alone, and its name first; found %v, %s",
@@ -340,19 +340,19 @@ risk: {maxPositionTicks: 100000, cooldownTicks: 0}
 func TestCommandsOnTheAgentsOwnLedgerNameIt(t *testing.T) {
 	t.Chdir(folder(t))
 	for _, line := range []string{"trades", "report", "why", "replay", "ledger show", "ledger verify"} {
-		code, _, stderr := command(t, strings.Fields(line)...)
+		code, _, stderr := runCLI(t, strings.Fields(line)...)
 		if code != 2 || !strings.HasPrefix(stderr, "test, paper: expected a ledger in ") {
 			t.Errorf("%s: expected exit 2 and no ledger yet, found exit %d, %s", line, code, stderr)
 		}
 	}
-	code, _, stderr := command(t, "ledger", "restore", "nowhere")
+	code, _, stderr := runCLI(t, "ledger", "restore", "nowhere")
 	if code == 0 || !strings.HasPrefix(stderr, "test, paper:\n") {
 		t.Errorf("expected a restore to need only its backup, found exit %d, %s", code, stderr)
 	}
 	if err := os.MkdirAll(ledgerOf(t, "."), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if _, stdout, stderr := command(t, "replay"); stdout != "" ||
+	if _, stdout, stderr := runCLI(t, "replay"); stdout != "" ||
 		!strings.HasPrefix(stderr, "test, paper:\n") {
 		t.Errorf("expected the agent's name on standard error only, found %q and %q", stdout, stderr)
 	}

@@ -14,12 +14,12 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
-	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
 func approveCommand() *cobra.Command {
-	c := answerCommand(func(id string) requests.Request { return requests.Request{Approve: id} })
+	c := answerCommand(func(id string) command.Request { return command.Request{Approve: id} })
 	c.Use = "approve ID"
 	c.Short = explain.ApproveShort
 	c.Long = explain.ApproveLong + "\n\nExit code 0: it is bought, ordered, or waits for the price. 1: nothing was " +
@@ -28,7 +28,7 @@ func approveCommand() *cobra.Command {
 }
 
 func denyCommand() *cobra.Command {
-	c := answerCommand(func(id string) requests.Request { return requests.Request{Deny: id} })
+	c := answerCommand(func(id string) command.Request { return command.Request{Deny: id} })
 	c.Use = "deny ID"
 	c.Short = explain.DenyShort
 	c.Long = explain.DenyLong + "\n\nExit code 0: it is denied. 1: no buy waits under that ID.\n" + noAnswerHelp
@@ -38,7 +38,7 @@ func denyCommand() *cobra.Command {
 const noAnswerHelp = "2: no daemon or no response in time. A request lapses when its daemon stops."
 
 // answerCommand takes an ID and has no --all, so that nobody approves a buy that they have not seen.
-func answerCommand(answer func(id string) requests.Request) *cobra.Command {
+func answerCommand(answer func(id string) command.Request) *cobra.Command {
 	var f requestFlags
 	var by string
 	c := &cobra.Command{

@@ -20,7 +20,7 @@ func TestApproveExplainsEachMistake(t *testing.T) {
 		"deny 3f9c":    "nothing was done, because no daemon is running",
 		"check":        "each buy waits up to 10 minutes for taud approve, and the price may move 0.5 %",
 	} {
-		_, stdout, stderr := command(t, append(strings.Fields(args), "--config", config)...)
+		_, stdout, stderr := runCLI(t, append(strings.Fields(args), "--config", config)...)
 		if !strings.Contains(stdout+stderr, want) {
 			t.Errorf("taud %s: expected %q, found %s%s", args, want, stdout, stderr)
 		}
@@ -58,15 +58,15 @@ func TestAnswerFindsItsAgentByTheIDAndALogGetsNoTokenLong(t *testing.T) {
 	} {
 		var id []string
 		waitFor(t, "a request of "+c.agent, func() bool {
-			_, status, _ := command(t, "status", "--config", config, "--agent", c.agent)
+			_, status, _ := runCLI(t, "status", "--config", config, "--agent", c.agent)
 			id = regexp.MustCompile(`taud approve (\w+)`).FindStringSubmatch(status)
 			return id != nil
 		})
-		if _, stdout, stderr := command(t, c.answer, id[1], "--config", config); !strings.Contains(stdout, c.want) {
+		if _, stdout, stderr := runCLI(t, c.answer, id[1], "--config", config); !strings.Contains(stdout, c.want) {
 			t.Errorf("taud %s: expected %q, found %s%s", c.answer, c.want, stdout, stderr)
 		}
 	}
-	if code, _, stderr := command(t, "approve", "3f9c", "--config", config); code != 1 {
+	if code, _, stderr := runCLI(t, "approve", "3f9c", "--config", config); code != 1 {
 		t.Errorf("expected exit 1 for an unknown ID, found %d, %s", code, stderr)
 	}
 	stop()

@@ -61,7 +61,7 @@ func TestBacktestIgnoresTheArchiveAndSaysSo(t *testing.T) {
 		{"--ledger", filepath.Join(dir, "recorded")},
 		{"--set", "risk.stopLossBps=100,200"},
 	} {
-		code, _, stderr := command(t, append([]string{
+		code, _, stderr := runCLI(t, append([]string{
 			"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", filepath.Join(dir, "a.csv"),
 		}, flags...)...)
 		if code != 0 || !strings.Contains(stderr, "spec.ledger.archive is ignored") || requests.Load() != 0 {
@@ -217,7 +217,7 @@ func checkTriesTheStore(a *archivedAgent) {
 	} {
 		dir := a.folder()
 		put(a.T, archiveSecretOf(dir), c.key, c.value)
-		code, stdout, stderr := command(a.T, "check", "--admitted", "--config", filepath.Join(dir, "agent.yaml"))
+		code, stdout, stderr := runCLI(a.T, "check", "--admitted", "--config", filepath.Join(dir, "agent.yaml"))
 		if code != c.code || !strings.Contains(stdout+stderr, c.want) {
 			a.Errorf("%s %s: expected exit %d with %q, found %d: %s%s",
 				c.key, c.value, c.code, c.want, code, stdout, stderr)
@@ -245,7 +245,7 @@ func lostFolderKeepsPositionStopAndPause(a *archivedAgent) {
 	a.flat.Store(false)
 	a.awaitTicks(3)
 	a.expectOrders(3)
-	if _, why, _ := command(a.T, "why", "--ledger", ledgerOf(a.T, dir)); !strings.Contains(why, "one-a-day") {
+	if _, why, _ := runCLI(a.T, "why", "--ledger", ledgerOf(a.T, dir)); !strings.Contains(why, "one-a-day") {
 		a.Errorf("expected the rule to block the buy, found %q", why)
 	}
 

@@ -28,32 +28,32 @@ func TestSearchFromTheCommandLine(t *testing.T) {
 	args := []string{"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", data}
 	two := append(args[:len(args):len(args)], "--set", "strategy.signal.bandBps=0,10",
 		"--set", "strategy.signal.targetBps=100..200/100")
-	code, stdout, stderr := command(t, append(two, "--csv")...)
+	code, stdout, stderr := runCLI(t, append(two, "--csv")...)
 	rows, err := csv.NewReader(strings.NewReader(stdout)).ReadAll()
 	if code != 0 || err != nil || len(rows) != 5 || rows[0][0] != "strategy.signal.bandBps" {
 		t.Fatalf("expected a header and 4 combinations, found %d, %s%s, %v", code, stdout, stderr, err)
 	}
-	if code, stdout, _ := command(t, two...); code != 0 || !strings.HasPrefix(stdout, "The walk-forward choice") {
+	if code, stdout, _ := runCLI(t, two...); code != 0 || !strings.HasPrefix(stdout, "The walk-forward choice") {
 		t.Errorf("found %d, %s", code, stdout)
 	}
-	if code, _, stderr := command(t, append(two, "--ledger", filepath.Join(dir, "out"))...); code != 2 ||
+	if code, _, stderr := runCLI(t, append(two, "--ledger", filepath.Join(dir, "out"))...); code != 2 ||
 		!strings.Contains(stderr, "found 4 combinations") {
 		t.Errorf("a ledger of a search: expected a refusal, found %d, %s", code, stderr)
 	}
 	one := append(args[:len(args):len(args)], "--set", "strategy.signal.bandBps=10",
 		"--ledger", filepath.Join(dir, "out"))
-	if code, stdout, stderr := command(t, one...); code != 0 || !strings.Contains(stdout, "the same order size") {
+	if code, stdout, stderr := runCLI(t, one...); code != 0 || !strings.Contains(stdout, "the same order size") {
 		t.Errorf("one combination: found %d, %s%s", code, stdout, stderr)
 	}
-	if code, _, stderr := command(t, "replay", filepath.Join(dir, "out")); code != 0 {
+	if code, _, stderr := runCLI(t, "replay", filepath.Join(dir, "out")); code != 0 {
 		t.Errorf("replay: %d, %s", code, stderr)
 	}
-	code, stdout, stderr = command(t, append(args, "--csv",
+	code, stdout, stderr = runCLI(t, append(args, "--csv",
 		"--set", "risk.maxLossPerDay=7.5,30", "--set", "risk.maxTotalLoss=100..200/100")...)
 	if code != 0 || !strings.Contains(stdout, "\n7.5,200,") {
 		t.Errorf("a search over the loss limits: found %d, %s%s", code, stdout, stderr)
 	}
-	if code, _, stderr := command(t, append(args, "--set", "strategy.signal.band=1")...); code != 2 ||
+	if code, _, stderr := runCLI(t, append(args, "--set", "strategy.signal.band=1")...); code != 2 ||
 		!strings.Contains(stderr, "signal.band") {
 		t.Errorf("an unknown key: expected its name, found %d, %s", code, stderr)
 	}
@@ -69,7 +69,7 @@ func TestSearchOverTheProgramsArgumentsAndVariablesLong(t *testing.T) {
 		dir := folder(t, "economics: {slippageBpsLimit: 300}", "risk: {maxDrawdownBps: 10000}",
 			configtest.Program(program...), "strategy: {history: 50, program: {env: [{name: FAST, value: '12'}]}}")
 		put(t, dir, "ema.py", readText(t, filepath.Join(samples, "ema.py")))
-		code, stdout, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"),
+		code, stdout, stderr := runCLI(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"),
 			"--data", "sp500-daily", "--csv", "--set", key+"=2,20")
 		rows, err := csv.NewReader(strings.NewReader(stdout)).ReadAll()
 		if code != 0 || err != nil || len(rows) != 3 || rows[0][0] != key || slices.Equal(rows[1][1:], rows[2][1:]) {
@@ -84,7 +84,7 @@ func TestBacktestReadsSeveralFiles(t *testing.T) {
 	dir := folder(t)
 	put(t, dir, "a.csv", "1704067200,1,1,1,1,1\n1704067260,1,1,1,1,1")
 	put(t, dir, "b.csv", "1704067320,1,1,1,1,1\n1704067380,1,1,1,1,1")
-	code, stdout, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"),
+	code, stdout, stderr := runCLI(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"),
 		"--set", "tick.interval=1m", "--data", filepath.Join(dir, "a.csv"), filepath.Join(dir, "b.csv"))
 	if code != 0 || !strings.Contains(stdout, "4 candles") || !strings.Contains(stdout, "2 files joined") {
 		t.Errorf("expected one series of 4 candles, found exit %d, %s%s", code, stdout, stderr)

@@ -58,7 +58,7 @@ func enterTestedPortfolio(t *testing.T) {
 
 func summaryOfCommand(t *testing.T, line string) *backtest.Summary {
 	t.Helper()
-	code, out, stderr := command(t, strings.Fields(line+" --json")...)
+	code, out, stderr := runCLI(t, strings.Fields(line+" --json")...)
 	s := &backtest.Summary{}
 	if err := json.Unmarshal([]byte(out), s); code != 0 || err != nil {
 		t.Fatalf("%s: exit %d, %v, %s", line, code, err, stderr)
@@ -105,7 +105,7 @@ func TestJointBacktestTakesOrRefusesEachFlag(t *testing.T) {
 		{grid, 0, "walk-forward net return sharpe drawdown trades won btc"},
 		{grid + "--csv", 0, "out_of_sample_net_eth"},
 	} {
-		code, out, stderr := command(t, strings.Fields(tc.line)...)
+		code, out, stderr := runCLI(t, strings.Fields(tc.line)...)
 		if code != tc.code || !strings.Contains(strings.Join(strings.Fields(out+stderr), " "), tc.want) {
 			t.Errorf("%s: expected exit %d and %q, found %d, %s%s", tc.line, tc.code, tc.want, code, out, stderr)
 		}
@@ -123,7 +123,7 @@ func TestReportAddsTheLedgersOfAFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, each := range agents {
-		if code, _, stderr := command(t, "report"); code == 0 || !strings.Contains(stderr, "total is unknown") {
+		if code, _, stderr := runCLI(t, "report"); code == 0 || !strings.Contains(stderr, "total is unknown") {
 			t.Errorf("without the ledger of %s: expected no total, found exit %d, %s", each.Name, code, stderr)
 		}
 		if err := os.CopyFS(each.LedgerDir, os.DirFS(filepath.Join("ledgers", each.Name))); err != nil {

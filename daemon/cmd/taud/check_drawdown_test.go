@@ -66,7 +66,7 @@ func TestDrawdownLimitComesFirstInNoFileOfInit(t *testing.T) {
 		"--markets BTC/USD,ETH/USD,SOL/USD --capital 1000 --max-loss-per-day 60",
 	} {
 		dir := t.TempDir()
-		command(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
+		runCLI(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
 		wantTotalLimitFirst(t, "init "+flags, readText(t, dir+"/agent.yaml"))
 	}
 }

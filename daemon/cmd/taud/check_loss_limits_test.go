@@ -34,7 +34,7 @@ risk: {maxLossPerDay: 30, maxTotalLoss: 150, maxDrawdownBps: 1000}`
 		{"risk: {maxDrawdownBps: 1500}", "if equity falls 15 % from its peak (at first, a loss of 150)"},
 		{"risk: {maxDailyLossBps: 200}", "maxHoldingTime, maxLossPerDay, "},
 	} {
-		_, stdout, stderr := command(t, "check", "--config", filepath.Join(folder(t, usual, c.spec), "agent.yaml"))
+		_, stdout, stderr := runCLI(t, "check", "--config", filepath.Join(folder(t, usual, c.spec), "agent.yaml"))
 		if !strings.Contains(stdout+stderr, c.want) || strings.Contains(stdout, "used so far") {
 			t.Errorf("%s: expected %q and nothing from a ledger, found\n%s%s", c.spec, c.want, stdout, stderr)
 		}
@@ -56,7 +56,7 @@ risk: {maxLossPerDay: 30, maxTotalLoss: 150, stopLossBps: 300}`)
 	if code, _, stderr := backtestIn(t, dir, "--ledger", ledgerOf(t, dir)); code != 0 {
 		t.Fatalf("backtest: exit %d, %s", code, stderr)
 	}
-	_, stdout, stderr := command(t, "check", "--config", dir+"/agent.yaml")
+	_, stdout, stderr := runCLI(t, "check", "--config", dir+"/agent.yaml")
 	const want = `used so far     daily loss limit: 3 of 30 used
                 total loss limit: 3 of 150 used
                 if it is sold as planned, the open position loses at most 4.94`

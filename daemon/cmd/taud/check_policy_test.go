@@ -29,7 +29,7 @@ func TestCheckJudgesAnAgentByThePolicyInItsFile(t *testing.T) {
 	} {
 		work := t.TempDir()
 		put(t, work, "both.yaml", readText(t, dir+c.agent)+"---\n"+c.policy)
-		code, out, stderr := command(t, "check", "--config", filepath.Join(work, "both.yaml"), "--secrets-dir", secrets)
+		code, out, stderr := runCLI(t, "check", "--config", filepath.Join(work, "both.yaml"), "--secrets-dir", secrets)
 		if code != c.code || !strings.Contains(out+stderr, c.want) {
 			t.Errorf("%s: expected exit %d and %q, found exit %d: %s%s", c.agent, c.code, c.want, code, out, stderr)
 		}
@@ -53,7 +53,7 @@ func TestCheckJudgesALiveManifestWithoutItsSecrets(t *testing.T) {
 		work := t.TempDir()
 		put(t, work, "both.yaml", readText(t, samples+c.agent)+"---\n"+c.policy)
 		args := append([]string{"check", "--config", filepath.Join(work, "both.yaml")}, strings.Fields(c.flags)...)
-		code, out, stderr := command(t, args...)
+		code, out, stderr := runCLI(t, args...)
 		if code != c.code || !strings.Contains(out+stderr, c.want) {
 			t.Errorf("%s %s: expected exit %d and %q, found exit %d: %s%s",
 				c.agent, c.flags, c.code, c.want, code, out, stderr)
@@ -81,7 +81,7 @@ spec:
   budget: "5000"
   allocations: [{name: eth, market: ETH/USD, capital: "500", maxLossPerDay: "30", maxTotalLoss: "150"}]
 `)
-	code, _, stderr := command(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
+	code, _, stderr := runCLI(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
 	if code != exitUnsaid || strings.Count(stderr, "the RiskPolicy requires at most 500") != 1 {
 		t.Errorf("want the exit code 2 and the violation once, got %d and %s", code, stderr)
 	}

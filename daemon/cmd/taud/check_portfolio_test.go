@@ -57,7 +57,7 @@ func TestFileIsCheckedAsAWholeAndUnderItsPolicy(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		put(t, dir, "agent.yaml", strings.Replace(twoUnderAPolicy, c.old, c.edited, 1))
-		code, out, stderr := command(t, append(strings.Fields(c.args), "--config", filepath.Join(dir, "agent.yaml"))...)
+		code, out, stderr := runCLI(t, append(strings.Fields(c.args), "--config", filepath.Join(dir, "agent.yaml"))...)
 		for _, want := range c.want {
 			if code != c.code || !strings.Contains(strings.Join(strings.Fields(out+stderr), " "), want) {
 				t.Errorf("%s: expected exit %d and %q, found exit %d: %s%s", c.args, c.code, want, code, out, stderr)
@@ -109,7 +109,7 @@ items:
 	check := func(text, want string) {
 		t.Helper()
 		put(t, dir, "agent.yaml", text)
-		if _, out, stderr := command(t, "check", "--config", file); !strings.Contains(out, want) {
+		if _, out, stderr := runCLI(t, "check", "--config", file); !strings.Contains(out, want) {
 			t.Errorf("expected %q, found\n%s%s", want, out, stderr)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
-	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
@@ -226,16 +226,16 @@ func TestCheckAndRunAgreeOnTheLedgerLong(t *testing.T) {
 	if _, err := os.Stat(ledgerOf(t, second.dir)); err == nil {
 		t.Error("expected the check to restore no ledger")
 	}
-	queue := func(r requests.Request) {
-		_, err := requests.Submit(agentIn(t, second.dir).Dir, r)
+	queue := func(r command.Request) {
+		_, err := command.Submit(agentIn(t, second.dir).Dir, r)
 		second.must(err)
 	}
 	second.must(os.MkdirAll(agentIn(t, second.dir).Dir, 0o750))
-	queue(requests.Request{Control: controlcmd.Halt, Argument: "a test"})
+	queue(command.Request{Control: controlcmd.Halt, Argument: "a test"})
 	second.check(exitWrong, "this manual halt")
 	exited(t, taud(t, append([]string{"run"}, second.flags()...)...))
 	second.refused("this manual halt")
-	queue(requests.Request{Control: controlcmd.Resume})
+	queue(command.Request{Control: controlcmd.Resume})
 	second.check(exitGood)
 
 	first.refused("Superseded")

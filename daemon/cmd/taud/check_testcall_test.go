@@ -35,7 +35,7 @@ func TestCheckMakesOneTestCallForEachCommand(t *testing.T) {
 		"--manifest-only": {"Traceback": 0, "test call": 0},
 	} {
 		args := append([]string{"check", "--config", filepath.Join(dir, "agent.yaml")}, strings.Fields(flags)...)
-		code, stdout, stderr := command(t, args...)
+		code, stdout, stderr := runCLI(t, args...)
 		for text, count := range want {
 			if code != 0 || strings.Count(stdout+stderr, text) != count {
 				t.Errorf("%q: want exit 0 and %q %d times, got %d:\n%s%s", flags, text, count, code, stdout, stderr)

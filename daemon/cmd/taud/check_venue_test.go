@@ -57,7 +57,7 @@ func (n *newcomer) flags() []string {
 // check runs taud check --venue, and expects an exit code and lines of output.
 func (n *newcomer) check(want int, lines ...string) {
 	n.t.Helper()
-	code, stdout, stderr := command(n.t, append([]string{"check", "--venue"}, n.flags()...)...)
+	code, stdout, stderr := runCLI(n.t, append([]string{"check", "--venue"}, n.flags()...)...)
 	output := strings.Join(strings.Fields(stdout+stderr), " ")
 	if code != want || slices.ContainsFunc(lines, func(line string) bool { return !strings.Contains(output, line) }) {
 		n.t.Fatalf("expected exit code %d and %q, found %d:\n%s%s", want, lines, code, stdout, stderr)

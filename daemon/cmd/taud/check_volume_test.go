@@ -35,7 +35,7 @@ func TestCheckEstimatesWhenTheVolumeIsFull(t *testing.T) {
 		"a folder that exists": {spec: fast, flags: []string{"--data-dir", used}, want: " free on its disk in "},
 	} {
 		t.Run(name, func(t *testing.T) {
-			code, stdout, stderr := command(t,
+			code, stdout, stderr := runCLI(t,
 				append([]string{"check", "--config", filepath.Join(folder(t, c.spec), "agent.yaml")}, c.flags...)...)
 			if code != 0 || !strings.Contains(stdout, c.want) {
 				t.Errorf("expected %q, found exit %d, %s%s", c.want, code, stdout, stderr)

@@ -25,7 +25,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/sys/usage"
 )
@@ -41,7 +41,7 @@ const requestHelp = "\n\nThe request is queued in the agent's state folder, wher
 func controlCommands() (all []*cobra.Command) {
 	for _, help := range explain.ControlCommands {
 		var f requestFlags
-		r := requests.Request{Control: help.Control}
+		r := command.Request{Control: help.Control}
 		c := &cobra.Command{
 			Use:   string(help.Control),
 			Short: help.Short,
@@ -67,7 +67,7 @@ func controlCommands() (all []*cobra.Command) {
 	return append(all, reduceCommand())
 }
 
-func serialFlag(c *cobra.Command, r *requests.Request) {
+func serialFlag(c *cobra.Command, r *command.Request) {
 	c.Flags().Int64Var(&r.Serial, "serial", 0,
 		"for kubectl tau: the serial of the annotation that has the same command")
 	c.Flag("serial").Hidden = true
@@ -106,7 +106,7 @@ func resolveCommand() *cobra.Command {
 			if _, err := f.Locate(); err != nil { // A statement is about one agent's order.
 				return err
 			}
-			return f.give(c, requests.Request{Resolve: core.Resolution{ID: args[0], By: by, Total: total}})
+			return f.give(c, command.Request{Resolve: core.Resolution{ID: args[0], By: by, Total: total}})
 		},
 	}
 	f.flags(c)
@@ -146,7 +146,7 @@ func (f *requestFlags) flags(c *cobra.Command) {
 
 // give gives the request to the agents that the command names, and prints their responses. All are
 // asked at once, so that one that hangs delays no other's exit.
-func (f *requestFlags) give(c *cobra.Command, r requests.Request) error {
+func (f *requestFlags) give(c *cobra.Command, r command.Request) error {
 	agents, err := f.Agents()
 	if r.Control == controlcmd.Resume && r.Argument != "" && len(agents) > 1 {
 		return state.Unclear(agents, errors.New("--incident: an incident belongs to one agent"))
@@ -157,7 +157,7 @@ func (f *requestFlags) give(c *cobra.Command, r requests.Request) error {
 		}
 	}
 	idle := f.Idle(agents)
-	responses := make([]requests.Response, len(agents))
+	responses := make([]command.Response, len(agents))
 	failures := make([]error, len(agents))
 	var asked sync.WaitGroup
 	for i, to := range agents {
@@ -221,9 +221,9 @@ func confirmHalt(c *cobra.Command, holders []string) error {
 }
 
 // ask submits the request to one agent, and waits for its daemon's response.
-func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r requests.Request) (none requests.Response, _ error) {
+func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r command.Request) (none command.Response, _ error) {
 	running := state.InPod() || to.Running() // in a pod, a daemon is always restarted
-	given, err := requests.Submit(to.Dir, r)
+	given, err := command.Submit(to.Dir, r)
 	if errors.Is(err, fs.ErrNotExist) {
 		return none, fmt.Errorf("nothing was done. Either the agent has not run here, or its folder was deleted, "+
 			"which halts a running daemon at its next record (%w)", err)
@@ -233,7 +233,7 @@ func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r requests.Requ
 	}
 	// Nothing is lost while a resume waits, and a halted daemon has exited.
 	if !running && r.Control == controlcmd.Resume {
-		return requests.Response{Done: true, Text: "no daemon is running; the agent resumes at the next taud run"}, nil
+		return command.Response{Done: true, Text: "no daemon is running; the agent resumes at the next taud run"}, nil
 	}
 	if !running {
 		return none, fmt.Errorf("%w, so the request waits for the next taud run. "+
@@ -258,7 +258,7 @@ func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r requests.Requ
 
 // print prints a response. It returns a cli.CheckError if the request did not take effect. several
 // is set if the request was not for this agent in particular.
-func (f *requestFlags) print(out io.Writer, from *state.Agent, r requests.Response, several bool) (err error) {
+func (f *requestFlags) print(out io.Writer, from *state.Agent, r command.Response, several bool) (err error) {
 	if several && r.NothingToResume { // it is already as it was asked to be
 		r.Done = true
 	}
@@ -268,7 +268,7 @@ func (f *requestFlags) print(out io.Writer, from *state.Agent, r requests.Respon
 	if f.json {
 		return errors.Join(err, json.NewEncoder(out).Encode(struct {
 			agentspec.Identity
-			requests.Response
+			command.Response
 		}{from.Identity, r}))
 	}
 	if r.Done {

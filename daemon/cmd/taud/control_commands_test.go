@@ -16,7 +16,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config/proof"
-	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
@@ -141,7 +141,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 
 	end = running(t, config, segment)
 	code, out, stderr := exited(t, taud(t, "halt", "--config", config, "--json"))
-	var list struct{ Agents [1]requests.Response }
+	var list struct{ Agents [1]command.Response }
 	if err := json.Unmarshal([]byte(out), &list); code != 0 || err != nil {
 		t.Fatalf("exit %d: %s %s %v", code, out, stderr, err)
 	}
@@ -177,7 +177,7 @@ func TestNothingToResumeIsASuccessOnlyForAllAgents(t *testing.T) {
 		{fails: true, nothing: true},
 		{all: true, fails: true},
 	} {
-		err := new(requestFlags).print(io.Discard, &state.Agent{}, requests.Response{NothingToResume: c.nothing}, c.all)
+		err := new(requestFlags).print(io.Discard, &state.Agent{}, command.Response{NothingToResume: c.nothing}, c.all)
 		if (err != nil) != c.fails {
 			t.Errorf("%+v: found the error %v", c, err)
 		}

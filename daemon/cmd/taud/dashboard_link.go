@@ -12,7 +12,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
-	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
 )
 
@@ -57,7 +57,7 @@ func printLink(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) error
 		if each.Daemon.Listen != agents[0].Daemon.Listen || !each.Running() {
 			continue
 		}
-		if err := requests.Grant(each.Dir, token); err != nil {
+		if err := command.Grant(each.Dir, token); err != nil {
 			return fmt.Errorf("%s: %w", each.Identity, err)
 		}
 	}

@@ -130,11 +130,11 @@ risk: {maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: t
 			t.Fatalf("expected no quarantine, found %+v at tick %d, %v", tick.Anomalies, tick.Tick, err)
 		}
 	}
-	if _, stdout, _ := command(t, "why", "--ledger", ledgerDir, "--tick", "1"); !strings.Contains(stdout,
+	if _, stdout, _ := runCLI(t, "why", "--ledger", ledgerDir, "--tick", "1"); !strings.Contains(stdout,
 		"\nafter tick 1: Ordered an exchange stop for 1 at 1,940.\n") {
 		t.Errorf("expected taud why to explain the step after the buy, found %q", stdout)
 	}
-	if code, stdout, stderr := command(t, "replay", ledgerDir); code != 0 {
+	if code, stdout, stderr := runCLI(t, "replay", ledgerDir); code != 0 {
 		t.Errorf("taud replay: exit %d: %s%s", code, stdout, stderr)
 	}
 }

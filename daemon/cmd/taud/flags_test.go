@@ -23,7 +23,7 @@ func TestRepeatedFlagIsRefusedOnlyIfAValueWouldBeLost(t *testing.T) {
 		"__complete ledger verify --size 1 --check": "--checkpoint\t",
 		"__complete status -c a -c b --js":          "--json\t",
 	} {
-		if _, stdout, stderr := command(t, strings.Fields(line)...); !strings.Contains(stdout+stderr, want) {
+		if _, stdout, stderr := runCLI(t, strings.Fields(line)...); !strings.Contains(stdout+stderr, want) {
 			t.Errorf("%s: want %q, got %q", line, want, stdout+stderr)
 		}
 	}
@@ -37,7 +37,7 @@ func TestHelpListsOnlyTheFlagsThatAUserNeeds(t *testing.T) {
 		"spec show":         "agent config help",
 		"ledger rotate-key": "agent config help json",
 	} {
-		_, help, _ := command(t, strings.Fields(line+" --help")...)
+		_, help, _ := runCLI(t, strings.Fields(line+" --help")...)
 		var names []string
 		for _, match := range regexp.MustCompile(`(?m)^  (?:-\w,|   ) --(\S+)`).FindAllStringSubmatch(help, -1) {
 			names = append(names, match[1])
@@ -55,7 +55,7 @@ func TestDurationsTakeDays(t *testing.T) {
 		"check --tau-start-deadline 2d": "got 48h",
 		"ledger show gone --since 7d":   "gone",
 	} {
-		if _, stdout, stderr := command(t, strings.Fields(line)...); !strings.Contains(stdout+stderr, want) {
+		if _, stdout, stderr := runCLI(t, strings.Fields(line)...); !strings.Contains(stdout+stderr, want) {
 			t.Errorf("%s: want %q, got %q", line, want, stdout+stderr)
 		}
 	}
@@ -64,13 +64,13 @@ func TestDurationsTakeDays(t *testing.T) {
 func TestAdviceRepeatsTheFlagsThatFindTheAgent(t *testing.T) {
 	dir := folder(t)
 	file := dir + "/agent.yaml"
-	if _, _, got := command(t, "status", "-f", file); strings.Contains(got, "taud why") {
+	if _, _, got := runCLI(t, "status", "-f", file); strings.Contains(got, "taud why") {
 		t.Errorf("want no taud why without a ledger, got %q", got)
 	}
 	if err := os.MkdirAll(ledgerOf(t, dir), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	_, _, got := command(t, "status", "-f", file, "--agent", "test")
+	_, _, got := runCLI(t, "status", "-f", file, "--agent", "test")
 	for _, want := range []string{"taud run --config " + file + ",", "taud why --agent test --config " + file} {
 		if !strings.Contains(got, want) {
 			t.Errorf("want %q, got %q", want, got)

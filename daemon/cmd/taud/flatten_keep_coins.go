@@ -9,12 +9,12 @@ import (
 	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
-	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
 
 // addKeepCoins adds --keep-coins to the command flatten, whose request is r.
-func (f *requestFlags) addKeepCoins(c *cobra.Command, r *requests.Request) {
+func (f *requestFlags) addKeepCoins(c *cobra.Command, r *command.Request) {
 	keep := c.Flags().Bool(string(controlcmd.KeepCoins), false, explain.KeepCoinsUsage)
 	position := c.Flags().String("position", "", "for kubectl tau: the ID of the position whose coins are kept")
 	c.Flag("position").Hidden = true
@@ -52,5 +52,5 @@ func (f *requestFlags) keepCoins(c *cobra.Command, position controlcmd.Position,
 		notice := explain.UnitsAt(head.Boot).KeepCoins(held.Qty.String(), held.Cost.String())
 		fmt.Fprintf(c.ErrOrStderr(), "%s.\n", notice)
 	}
-	return f.give(c, requests.Request{Control: controlcmd.KeepCoins, Argument: position.Argument(), Serial: serial})
+	return f.give(c, command.Request{Control: controlcmd.KeepCoins, Argument: position.Argument(), Serial: serial})
 }

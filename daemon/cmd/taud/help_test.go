@@ -86,7 +86,7 @@ func TestMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 		"resolve a --quantity 0 --price 1 --base-fee 1":   "the order's result is missing",
 		"resolve a --quantity 1 --price 1 --not-executed": "use only one of --not-executed and --quantity",
 	} {
-		code, stdout, stderr := command(t, strings.Fields(strings.Replace(line, "FILE", file, 1))...)
+		code, stdout, stderr := runCLI(t, strings.Fields(strings.Replace(line, "FILE", file, 1))...)
 		if code != 2 || stdout != "" || strings.Count(stderr, "\n") != 1 || !strings.HasPrefix(stderr, want) {
 			t.Errorf("taud %s: want exit 2 and one line with %q, got %d, %q and %q", line, want, code, stdout, stderr)
 		}
@@ -100,7 +100,7 @@ func TestHelpAndVersion(t *testing.T) {
 		"--version":     "taud dev",
 		"help backtest": "--from",
 	} {
-		code, stdout, stderr := command(t, append([]string{}, strings.Fields(line)...)...)
+		code, stdout, stderr := runCLI(t, append([]string{}, strings.Fields(line)...)...)
 		if code != 0 || !strings.Contains(stdout, want) || strings.Contains(stdout, "--listen") {
 			t.Errorf("taud %s: want %q and no --listen, got %d, %s%s", line, want, code, stdout, stderr)
 		}
@@ -121,7 +121,7 @@ func TestLimitInPercentGetsAWarning(t *testing.T) {
 		// A buy that is cut to 30 costs less.
 		"maxDrawdownBps: 2, maxLossPerDay: 30, maxTotalLoss: 150": "",
 	} {
-		code, _, stderr := command(t, "check", "-f", filepath.Join(folder(t, costs+"risk: {"+risk+"}"), "agent.yaml"))
+		code, _, stderr := runCLI(t, "check", "-f", filepath.Join(folder(t, costs+"risk: {"+risk+"}"), "agent.yaml"))
 		if code != 0 || !strings.Contains(stderr, want) || strings.Contains(stderr, "spec.risk.") != (want != "") {
 			t.Errorf("%s: want the warning %q, got %d, %q", risk, want, code, stderr)
 		}

@@ -33,7 +33,7 @@ func TestHistoryHasEveryLedgerOfTheMode(t *testing.T) {
 		{"report", "also count the capital of markets", 1, 0},
 		{"status --json", `"others":[{"name":"xrp","market":"XRP/USD","realizedPnL":"-0.2","pnlToday":"0"}]`, 1, 1},
 	} {
-		code, stdout, stderr := command(t, strings.Fields(c.args)...)
+		code, stdout, stderr := runCLI(t, strings.Fields(c.args)...)
 		if code != c.code || strings.Count(stdout, c.text) != c.count {
 			t.Errorf("%s: want exit %d and %d of %q, got %d and\n%s%s",
 				c.args, c.code, c.count, c.text, code, stdout, stderr)
@@ -48,7 +48,7 @@ func TestRemovedLiveMarketIsIdle(t *testing.T) {
 	defer stopBTC()
 	_, stop := standIn(t, "agent.yaml", "xrp/live-XRP-USD")
 	stop()
-	_, _, stderr := command(t, "status", "--all")
+	_, _, stderr := runCLI(t, "status", "--all")
 	if !strings.Contains(stderr, "not running: xrp/live-XRP-USD.") || strings.Contains(stderr, "xrp, live") {
 		t.Errorf("want a note on xrp and no error, got %s", stderr)
 	}
@@ -62,7 +62,7 @@ func TestWhyExplainsAManualSale(t *testing.T) {
 	tick := fmt.Sprint(a.State().Tick)
 	m.SellManually("1", "101")
 	a.Tick(1)
-	_, stdout, stderr := command(t, "why", "--ledger", a.Dir, "--tick", tick)
+	_, stdout, stderr := runCLI(t, "why", "--ledger", a.Dir, "--tick", tick)
 	for _, want := range []string{"but not by this agent", "Your own sell at the exchange was filled. Sold 1 at 101"} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("want %q, got %s%s", want, stdout, stderr)

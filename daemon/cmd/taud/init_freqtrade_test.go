@@ -76,7 +76,7 @@ func freqtradeSource(t *testing.T, more string) string {
 func freqtradeAgent(t *testing.T, python, source string) string {
 	t.Helper()
 	dir := t.TempDir()
-	code, out, stderr := command(t, "init", "--freqtrade", source, "--python", python, dir)
+	code, out, stderr := runCLI(t, "init", "--freqtrade", source, "--python", python, dir)
 	if code != 0 || !strings.Contains(out, "note: order_types is not used") ||
 		!strings.Contains(out, "note: self.config") {
 		t.Fatalf("expected an agent and two notes, found exit %d, %s%s", code, out, stderr)
@@ -97,7 +97,7 @@ func freqtradeAgent(t *testing.T, python, source string) string {
 
 func backtestIn(t *testing.T, dir string, flags ...string) (code int, stdout, stderr string) {
 	t.Helper()
-	return command(t,
+	return runCLI(t,
 		append([]string{"backtest", "--config", dir + "/agent.yaml", "--data", dir + "/candles.csv"}, flags...)...)
 }
 
@@ -260,7 +260,7 @@ func TestInitWritesTheSeriesThatAClassReadsAndNotesTheRestLong(t *testing.T) {
         frame["open"] = frame["close"]
         return frame`)
 	dir := t.TempDir()
-	code, out, stderr := command(t,
+	code, out, stderr := runCLI(t,
 		"init", "--freqtrade", source, "--python", standInPython(t), "--markets", "BTC/USDT,ETH/USDT", dir)
 	if code != 0 {
 		t.Fatalf("expected an agent, found exit %d, %s", code, stderr)
@@ -358,7 +358,7 @@ func TestInitNamesAllThatItCannotHonourLong(t *testing.T) {
 		"class Other(ByVolume): pass":                                                  {"ByVolume, Other", "--class"},
 	} {
 		dir := filepath.Join(t.TempDir(), "agent")
-		code, _, stderr := command(t, "init", "--freqtrade", freqtradeSource(t, more), "--python", python, dir)
+		code, _, stderr := runCLI(t, "init", "--freqtrade", freqtradeSource(t, more), "--python", python, dir)
 		for _, cause := range causes {
 			if code != 2 || !strings.Contains(stderr, cause) {
 				t.Errorf("expected a refusal with %q, found exit %d, %s", cause, code, stderr)
@@ -376,7 +376,7 @@ func TestInitLoadsAFreqtradeClassInTheSandboxLong(t *testing.T) {
 	t.Parallel()
 	source := freqtradeSource(t, `open("config.json")`)
 	put(t, filepath.Dir(source), "config.json", "the keys of the exchange")
-	code, _, stderr := command(t, "init", "--freqtrade", source, "--python", standInPython(t), t.TempDir())
+	code, _, stderr := runCLI(t, "init", "--freqtrade", source, "--python", standInPython(t), t.TempDir())
 	if code != 2 || !strings.Contains(stderr, "PermissionError") {
 		t.Errorf("expected that config.json is unreadable, found exit %d, %s", code, stderr)
 	}
@@ -390,7 +390,7 @@ func TestInitSaysHowToInstallFreqtradeLong(t *testing.T) {
 	if err := os.Remove(links[0]); err != nil {
 		t.Fatal(err)
 	}
-	code, _, stderr := command(t, "init", "--freqtrade", freqtradeSource(t, ""), "--python", python, t.TempDir())
+	code, _, stderr := runCLI(t, "init", "--freqtrade", freqtradeSource(t, ""), "--python", python, t.TempDir())
 	if code != 2 || !strings.Contains(stderr, "pip install freqtrade") {
 		t.Errorf("expected how to install it, found exit %d, %s", code, stderr)
 	}

@@ -44,7 +44,7 @@ func wantShares(t *testing.T, file string, want ...string) {
 
 func TestInitDividesTheAmountsAmongMarkets(t *testing.T) {
 	dir := t.TempDir()
-	if code, _, stderr := command(t, "init", dir, "--markets", "ETH/EUR,ON/EUR,1INCH/EUR"); code != 0 {
+	if code, _, stderr := runCLI(t, "init", dir, "--markets", "ETH/EUR,ON/EUR,1INCH/EUR"); code != 0 {
 		t.Fatal(stderr)
 	}
 	wantShares(t, dir+"/agent.yaml",
@@ -66,11 +66,11 @@ func TestInitTakesAVenue(t *testing.T) {
 		"coinbase":                            "expected binance, binance-us or kraken",
 	} {
 		dir := t.TempDir()
-		code, _, got := command(t, append([]string{"init", dir, "--venue"}, strings.Fields(flags)...)...)
+		code, _, got := runCLI(t, append([]string{"init", dir, "--venue"}, strings.Fields(flags)...)...)
 		if code == 0 {
 			got = strings.Replace(readText(t, dir+"/agent.yaml"), "mode: Paper", "mode: Live", 1)
 			put(t, dir, "agent.yaml", got)
-			_, out, stderr := command(t, "check", "--manifest-only", "-c", dir+"/agent.yaml")
+			_, out, stderr := runCLI(t, "check", "--manifest-only", "-c", dir+"/agent.yaml")
 			got += out + stderr
 		}
 		if !regexp.MustCompile("(?s)" + want).MatchString(got) {
@@ -94,9 +94,9 @@ func TestInitTakesTheAmountsOfTheWholeFile(t *testing.T) {
 		"--capital 10 --from a.toml":                  "use only one of",
 	} {
 		dir := t.TempDir()
-		code, out, stderr := command(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
+		code, out, stderr := runCLI(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
 		if code == 0 {
-			_, out, stderr = command(t, "check", "--manifest-only", "-c", dir+"/agent.yaml")
+			_, out, stderr = runCLI(t, "check", "--manifest-only", "-c", dir+"/agent.yaml")
 		}
 		if !strings.Contains(strings.Join(strings.Fields(out+stderr), " "), want) {
 			t.Errorf("%s: expected %q, found %s%s", flags, want, out, stderr)
@@ -113,9 +113,9 @@ func TestFileOfInitGoesLiveByItsModeAlone(t *testing.T) {
 		"--markets A/EUR,B/EUR,C/EUR,D/EUR,E/EUR,F/EUR,G/EUR": "sent to kraken.* a, b, c, d, e share one.* f, g share",
 	} {
 		dir := t.TempDir()
-		command(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
+		runCLI(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
 		put(t, dir, "agent.yaml", strings.Replace(readText(t, dir+"/agent.yaml"), "mode: Paper", "mode: Live", 1))
-		code, out, stderr := command(t, "check", "--manifest-only", "-c", dir+"/agent.yaml")
+		code, out, stderr := runCLI(t, "check", "--manifest-only", "-c", dir+"/agent.yaml")
 		if code != 0 || !regexp.MustCompile("(?s)"+want).MatchString(out) {
 			t.Errorf("%s: expected %q, found exit %d, %s%s", flags, want, code, out, stderr)
 		}
@@ -124,22 +124,22 @@ func TestFileOfInitGoesLiveByItsModeAlone(t *testing.T) {
 
 func TestBacktestFindsTheDownloadsOfOneExchange(t *testing.T) {
 	t.Chdir(t.TempDir())
-	command(t, "init", "--markets", "BTC/USD,ETH/USD")
+	runCLI(t, "init", "--markets", "BTC/USD,ETH/USD")
 	for _, name := range []string{"coinbase-BTC", "bitstamp-BTC", "bitstamp-ETH"} {
 		put(t, ".", name+"-USD-1d.csv", "time,close\n")
 	}
 	const want = "using --data BTC/USD=bitstamp-BTC-USD-1d.csv --data ETH/USD=bitstamp-ETH-USD-1d.csv"
-	if _, _, stderr := command(t, "backtest"); !strings.Contains(stderr, want) {
+	if _, _, stderr := runCLI(t, "backtest"); !strings.Contains(stderr, want) {
 		t.Errorf("expected %q, found %s", want, stderr)
 	}
 }
 
 func TestFirstCommandsOnSeveralMarketsGiveAdviceThatWorks(t *testing.T) {
 	t.Chdir(t.TempDir())
-	_, written, _ := command(t, "init", "--markets", "BTC/USD,ETH/USD", "coins")
+	_, written, _ := runCLI(t, "init", "--markets", "BTC/USD,ETH/USD", "coins")
 	t.Chdir("coins")
-	_, checked, _ := command(t, "check")
-	_, _, refused := command(t, "backtest")
+	_, checked, _ := runCLI(t, "check")
+	_, _, refused := runCLI(t, "backtest")
 	for want, got := range map[string]string{
 		"next: taud run, in the folder coins\n":     written,
 		"tick interval   1 day between":             checked,
@@ -160,7 +160,7 @@ func TestInitRefusesMarketsThatAreNoPortfolio(t *testing.T) {
 		"BTC/USD,BTC/USD": "BTC/USD twice",
 	} {
 		dir := filepath.Join(t.TempDir(), "new")
-		code, _, stderr := command(t, "init", dir, "--markets", markets)
+		code, _, stderr := runCLI(t, "init", dir, "--markets", markets)
 		if _, err := os.Stat(dir); code != 2 || !strings.Contains(stderr, want) || err == nil {
 			t.Errorf("%q: expected %q and no folder, found exit %d, %s", markets, want, code, stderr)
 		}
@@ -171,7 +171,7 @@ func TestFreqtradeClassGetsEachMarketAsItsPairLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
-	if code, _, stderr := command(t, "init", dir, "--freqtrade", freqtradeSource(t, ""), "--python", standInPython(t),
+	if code, _, stderr := runCLI(t, "init", dir, "--freqtrade", freqtradeSource(t, ""), "--python", standInPython(t),
 		"--markets", "ADA/USDT,BTC/USDT,ETH/USDT"); code != 0 {
 		t.Fatal(stderr)
 	}
@@ -203,7 +203,7 @@ func TestInitWritesTheFilesOfTheTwinRuns(t *testing.T) {
 		"binance-mcp": "--markets ETH/USDT --mcp",
 	} {
 		dir := t.TempDir()
-		if code, _, stderr := command(t, append([]string{"init", dir}, strings.Fields(flags)...)...); code != 0 {
+		if code, _, stderr := runCLI(t, append([]string{"init", dir}, strings.Fields(flags)...)...); code != 0 {
 			t.Fatal(stderr)
 		}
 		text := regexp.MustCompile(`(?m)^ *#.*\n| +#.*`).ReplaceAllString(readText(t, dir+"/agent.yaml"), "")
@@ -221,7 +221,7 @@ func TestInitChoosesTheIntervalByTheFeeAndNamesTheGap(t *testing.T) {
 		"--markets BTC/USDT,ETH/USDT --mcp":            {"interval: 15s", "all 703.2"},
 	} {
 		dir := t.TempDir()
-		_, out, stderr := command(t,
+		_, out, stderr := runCLI(t,
 			append([]string{"init", dir, "--capital", "2000", "--max-loss-per-day", "50"}, strings.Fields(flags)...)...)
 		if !strings.Contains(readText(t, dir+"/agent.yaml"), want[0]) || !strings.Contains(out, want[1]) {
 			t.Errorf("%s: want %q, got %s%s", flags, want, out, stderr)
@@ -234,7 +234,7 @@ func TestResultsOfFourMarketsLeadAndFitOnAScreenLong(t *testing.T) {
 	t.Parallel()
 	tier.Program(t, "python3")
 	dir := t.TempDir()
-	command(t, "init", "--markets", "A/USD,B/USD,C/USD,D/USD", "--max-loss-per-day", "20", dir)
+	runCLI(t, "init", "--markets", "A/USD,B/USD,C/USD,D/USD", "--max-loss-per-day", "20", dir)
 	flags := []string{"backtest", "--config", dir + "/agent.yaml", "--to", "2006-01-01"}
 	for _, name := range []string{"a", "b", "c", "d"} {
 		flags = append(flags, "--data", name+"=sp500-daily")
@@ -244,7 +244,7 @@ func TestResultsOfFourMarketsLeadAndFitOnAScreenLong(t *testing.T) {
 			`The total loss limit stopped the last market on \d+ \w+ 200\d.\n`,
 		"--folds 3 --set risk.stopLossBps=100..1200/100": `^The walk-forward choice \w+ .* USD in fees.`,
 	} {
-		_, out, stderr := command(t, append(flags, strings.Fields(more)...)...)
+		_, out, stderr := runCLI(t, append(flags, strings.Fields(more)...)...)
 		if !regexp.MustCompile(first).MatchString(out) || strings.Count(out+stderr, "\n") > 40 {
 			t.Errorf("%s: want at most 40 lines that begin with %s, got\n%s%s", more, first, stderr, out)
 		}
@@ -253,7 +253,7 @@ func TestResultsOfFourMarketsLeadAndFitOnAScreenLong(t *testing.T) {
 
 func TestInitCommentShowsEditsThatKeepTheLimits(t *testing.T) {
 	t.Chdir(t.TempDir())
-	command(t, "init", "--markets", "BTC/USD,ETH/USD", "--capital", "2000", "--max-loss-per-day", "50")
+	runCLI(t, "init", "--markets", "BTC/USD,ETH/USD", "--capital", "2000", "--max-loss-per-day", "50")
 	text := readText(t, "agent.yaml")
 	if want := "maxLossPerDay: 50 for the portfolio, 25 for each market"; !strings.Contains(text, want) {
 		t.Errorf("expected %q, found\n%s", want, text)

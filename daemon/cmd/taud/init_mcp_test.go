@@ -18,7 +18,7 @@ import (
 func initMCP(t *testing.T, flags ...string) (dir string, read func(name string) string) {
 	t.Helper()
 	dir = t.TempDir()
-	code, out, stderr := command(t, append([]string{"init", "--mcp", dir}, flags...)...)
+	code, out, stderr := runCLI(t, append([]string{"init", "--mcp", dir}, flags...)...)
 	if code != 0 {
 		t.Fatalf("init: exit %d, %s", code, stderr)
 	}
@@ -41,7 +41,7 @@ func TestInitWritesAValidAgentForAModelWithItsOwnToken(t *testing.T) {
 	if _, other := initMCP(t); read("secrets/btc-inbox/token") == other("secrets/btc-inbox/token") {
 		t.Error("two agents got the same token")
 	}
-	code, out, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
+	code, out, stderr := runCLI(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
 	if code != 0 || strings.Contains(out+stderr, "warning") {
 		t.Errorf("want no warning, got exit %d, %s%s", code, out, stderr)
 	}

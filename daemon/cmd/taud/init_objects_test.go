@@ -47,14 +47,14 @@ func TestInitNamesTheConfigMapAfterTheFirstAgent(t *testing.T) {
 		{"--markets 1000000BABYDOG.E/USD", "coin-1000000babydog-e-strategy", 1},
 	} {
 		dir := t.TempDir()
-		command(t, append([]string{"init", dir}, strings.Fields(c.flags)...)...)
+		runCLI(t, append([]string{"init", dir}, strings.Fields(c.flags)...)...)
 		wantConfigMap(t, dir, c.name, c.agents)
 	}
 }
 
 func TestEditOfTheScriptChangesTheResource(t *testing.T) {
 	dir := t.TempDir()
-	command(t, "init", dir)
+	runCLI(t, "init", dir)
 	before := wantConfigMap(t, dir, "sp500-strategy", 1)
 	put(t, dir, "ema.py", "import taud")
 	put(t, dir, "kustomization.yaml", readText(t, dir+"/kustomization.yaml")+"\nnamespace: trading")
@@ -66,10 +66,10 @@ func TestEditOfTheScriptChangesTheResource(t *testing.T) {
 func TestInitNamesTheInboxSecretAfterTheFirstAgent(t *testing.T) {
 	dir := t.TempDir()
 	const want = "secrets/sol-inbox/token"
-	if _, out, _ := command(t, "init", dir, "--mcp", "--markets", "SOL/USD,ETH/USD"); !strings.Contains(out, want) {
+	if _, out, _ := runCLI(t, "init", dir, "--mcp", "--markets", "SOL/USD,ETH/USD"); !strings.Contains(out, want) {
 		t.Errorf("want the token in %s, got %s", want, out)
 	}
-	if code, _, stderr := command(t, "check", "--config", dir+"/agent.yaml"); code != 0 {
+	if code, _, stderr := runCLI(t, "check", "--config", dir+"/agent.yaml"); code != 0 {
 		t.Errorf("want both agents to find the token, got exit %d: %s", code, stderr)
 	}
 }
@@ -82,7 +82,7 @@ func TestInitWritesEveryKeyThatThePodRequires(t *testing.T) {
 		"--mcp", "--mcp --markets SOL/USD,ETH/USD", "--mcp --venue binance",
 	} {
 		dir := t.TempDir()
-		command(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
+		runCLI(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
 		file, err := manifest.ReadPortfolio(filepath.Join(dir, "agent.yaml"), config.Machine{})
 		if err != nil {
 			t.Fatal(err)

@@ -36,12 +36,12 @@ import (
 // strategy in a backtest.
 func TestInitWritesValidFilesAndOverwritesNone(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "agent")
-	if code, _, stderr := command(t, "init", dir); code != 0 {
+	if code, _, stderr := runCLI(t, "init", dir); code != 0 {
 		t.Fatal(stderr)
 	}
 	file := filepath.Join(dir, "agent.yaml")
 	tier.Program(t, "python3")
-	code, out, stderr := command(t, "check", "--config", file)
+	code, out, stderr := runCLI(t, "check", "--config", file)
 	if code != 0 || !strings.Contains(out, "v35_long_hold.tau") {
 		t.Fatalf("expected a good file and the long-hold kernel, found %d, %s%s", code, out, stderr)
 	}
@@ -52,7 +52,7 @@ func TestInitWritesValidFilesAndOverwritesNone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if code, _, stderr := command(t, "init", dir); code != 2 || !strings.Contains(stderr, "nothing was written") {
+	if code, _, stderr := runCLI(t, "init", dir); code != 2 || !strings.Contains(stderr, "nothing was written") {
 		t.Errorf("a second init: expected a refusal, found %d, %s", code, stderr)
 	}
 	if after, err := os.ReadFile(file); err != nil || string(after) != string(before) {
@@ -71,15 +71,15 @@ func TestInitWritesValidFilesAndOverwritesNone(t *testing.T) {
 		t.Fatal(err)
 	}
 	ledger := filepath.Join(dir, "backtest")
-	if code, out, stderr := command(t, "backtest", "--config", file, "--data", data, "--ledger", ledger); code != 0 ||
+	if code, out, stderr := runCLI(t, "backtest", "--config", file, "--data", data, "--ledger", ledger); code != 0 ||
 		!strings.Contains(out, "trades") {
 		t.Fatalf("backtest: %d, %s%s", code, out, stderr)
 	}
-	if code, out, stderr := command(t, "why", "--ledger", ledger); code != 0 ||
+	if code, out, stderr := runCLI(t, "why", "--ledger", ledger); code != 0 ||
 		!strings.Contains(out, "The strategy wanted") {
 		t.Errorf("why: %d, %s%s", code, out, stderr)
 	}
-	if code, _, stderr := command(t, "replay", ledger); code != 0 {
+	if code, _, stderr := runCLI(t, "replay", ledger); code != 0 {
 		t.Errorf("replay: %d, %s", code, stderr)
 	}
 }
@@ -91,7 +91,7 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong(t *testing.T) {
 	python := tier.Program(t, "python3")
 	t.Parallel()
 	dir := t.TempDir()
-	command(t, "init", dir)
+	runCLI(t, "init", dir)
 	put(t, dir, "agent.yaml", readText(t, "../../../hack/try/agent.yaml"))
 	self := taud(t, "run", "--config", filepath.Join(dir, "agent.yaml"), "--listen", "127.0.0.1:0",
 		"--freeze-at-limit")
@@ -143,11 +143,11 @@ func TestGitIgnoresTheKeysOfANewAgent(t *testing.T) {
 		os.WriteFile(dir+"/.gitignore", []byte("mine"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, stderr := command(t, "check", "--config", file); !strings.Contains(stderr, warning) {
+	if _, _, stderr := runCLI(t, "check", "--config", file); !strings.Contains(stderr, warning) {
 		t.Errorf("before init: expected %q, found %s", warning, stderr)
 	}
-	command(t, "init", dir)
-	if code, _, stderr := command(t, "check", "--config", file); code != 0 || strings.Contains(stderr, warning) {
+	runCLI(t, "init", dir)
+	if code, _, stderr := runCLI(t, "check", "--config", file); code != 0 || strings.Contains(stderr, warning) {
 		t.Errorf("after init: expected no such warning, found exit %d, %s", code, stderr)
 	}
 	text := readText(t, dir+"/.gitignore")
@@ -165,7 +165,7 @@ func TestFilesOfInitGiveTheSameSignalsEverywhereLong(t *testing.T) {
 	const ticks = 30
 	dir := t.TempDir()
 	file := filepath.Join(dir, "agent.yaml")
-	command(t, "init", dir)
+	runCLI(t, "init", dir)
 	edit := func(name string, pairs ...string) {
 		put(t, dir, name, strings.NewReplacer(pairs...).Replace(readText(t, filepath.Join(dir, name))))
 	}
@@ -194,7 +194,7 @@ func TestFilesOfInitGiveTheSameSignalsEverywhereLong(t *testing.T) {
 		args := append([]string{
 			"backtest", "--config", file, "--data", filepath.Join(dir, "candles.csv"), "--ledger", out,
 		}, flags...)
-		if code, _, stderr := command(t, args...); code != 0 {
+		if code, _, stderr := runCLI(t, args...); code != 0 {
 			t.Fatalf("backtest %q: exit %d, %s", flags, code, stderr)
 		}
 		return signalsIn(t, out)[:ticks]

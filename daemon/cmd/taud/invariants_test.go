@@ -50,8 +50,8 @@ func TestAddedInvariantIsNamed(t *testing.T) {
 	if q := r.Quarantine.Status(); q.Invariant != "mine" {
 		t.Errorf("expected the invariant mine, found %+v", q)
 	}
-	_, why, _ := command(t, "why", "--ledger", a.Dir)
-	_, replayed, _ := command(t, "replay", tradedLedger(t), "--specs-dir", dir)
+	_, why, _ := runCLI(t, "why", "--ledger", a.Dir)
+	_, replayed, _ := runCLI(t, "replay", tradedLedger(t), "--specs-dir", dir)
 	for screen, text := range map[string]any{"why": why, "replay": replayed, "a notification": r.Blocks} {
 		if !strings.Contains(fmt.Sprint(text), "rule mine of "+specs.InvariantPack) {
 			t.Errorf("expected %s to name the invariant, found %v", screen, text)
@@ -70,7 +70,7 @@ func TestUnreadInvariantIsRefusedByEveryCommand(t *testing.T) {
 		{"backtest", "--config", manifest, "--specs-dir", dir, "--data", "sp500-daily"},
 		{"run", "--config", manifest, "--specs-dir", dir},
 	} {
-		if code, out, stderr := command(t, args...); code == 0 || !strings.Contains(out+stderr, "add omine to oall") {
+		if code, out, stderr := runCLI(t, args...); code == 0 || !strings.Contains(out+stderr, "add omine to oall") {
 			t.Fatalf("%v: expected a refusal, found %d: %s%s", args, code, out, stderr)
 		}
 	}
@@ -82,7 +82,7 @@ func TestCheckWarnsOfOutputsWithoutAnEffect(t *testing.T) {
   ofire : sbf := out console. always oa[t] = ia[t] & ia[t] && ob[t] = 0 && ofire[t] = ib[t].'}]}`), "agent.yaml")
 	dir := editedKernel(t, "\nalways\n", "\nomine : sbf := out console.\nalways (omine[t] = 0) &&\n")
 	put(t, dir, "README.md", "This file is no spec.")
-	code, _, stderr := command(t, "check", "--config", manifest, "--specs-dir", dir)
+	code, _, stderr := runCLI(t, "check", "--config", manifest, "--specs-dir", dir)
 	for text, want := range map[string]int{
 		"kernel.tau: the output omine": 1, "rule pause: the output ob": 1, "the output oa": 0, "README": 0,
 	} {

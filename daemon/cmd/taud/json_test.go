@@ -20,7 +20,7 @@ import (
 // shapeOf returns the members of a command's JSON document, which must list the named agents.
 func shapeOf(t *testing.T, line string, names []string) []string {
 	t.Helper()
-	_, out, stderr := command(t, strings.Fields(line+" --json")...)
+	_, out, stderr := runCLI(t, strings.Fields(line+" --json")...)
 	var members map[string]any
 	var lists struct{ Agents, Markets []struct{ Name string } }
 	if err := errors.Join(json.Unmarshal([]byte(out), &members), json.Unmarshal([]byte(out), &lists)); err != nil {
@@ -40,7 +40,7 @@ func shapeOf(t *testing.T, line string, names []string) []string {
 func TestJSONListsAnAgentThatHasNeverRun(t *testing.T) {
 	t.Chdir(folder(t))
 	for _, line := range []string{"replay", "ledger verify", "pause"} {
-		_, out, _ := command(t, strings.Fields(line+" --json")...)
+		_, out, _ := runCLI(t, strings.Fields(line+" --json")...)
 		if want := `{"agents":[{"error":"`; !strings.HasPrefix(out, want) {
 			t.Errorf("%s: want %s, got %q", line, want, out)
 		}
@@ -60,8 +60,8 @@ func TestSecondMarketBreaksNoScriptAndNoWebhookLong(t *testing.T) {
 			t.Fatal(err)
 		}
 		waitFor(t, "a tick of each agent", func() bool {
-			status, _, _ := command(t, "status")
-			why, _, _ := command(t, "why", "--tick", "3")
+			status, _, _ := runCLI(t, "status")
+			why, _, _ := runCLI(t, "why", "--tick", "3")
 			return status == 0 && why == 0
 		})
 		url := "http://" + agentIn(t, dir).Daemon.InboxListen + "/" + token

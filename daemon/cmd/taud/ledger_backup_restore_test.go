@@ -16,7 +16,7 @@ import (
 func TestBackupOnStandardOutputIsAWholeLedger(t *testing.T) {
 	dir := smallLedger(t)
 	out := t.TempDir()
-	code, stdout, stderr := command(t, "ledger", "backup", dir, "-")
+	code, stdout, stderr := runCLI(t, "ledger", "backup", dir, "-")
 	if code != 0 {
 		t.Fatalf("expected exit code 0, found %d: %s", code, stderr)
 	}
@@ -53,7 +53,7 @@ func TestBackupOnStandardOutputWritesNothingToTheVolume(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if code, _, stderr := command(t, "ledger", "backup", dir, "-"); code != 0 {
+	if code, _, stderr := runCLI(t, "ledger", "backup", dir, "-"); code != 0 {
 		t.Fatalf("expected exit code 0, found %d: %s", code, stderr)
 	}
 	for _, folder := range folders {

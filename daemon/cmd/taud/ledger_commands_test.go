@@ -82,7 +82,7 @@ func TestLedgersCommandsSayWhatTheyFindByTheirExitCode(t *testing.T) {
 		{"a ledger with another key", []string{"verify", in("back")}, 0, "records   301\n"},
 		{"show", []string{"show", dir, "--from-tick", "5", "--to-tick", "5", "--json"}, 0, `"tick":5,`},
 	} {
-		code, stdout, stderr := command(t, append([]string{"ledger"}, c.args...)...)
+		code, stdout, stderr := runCLI(t, append([]string{"ledger"}, c.args...)...)
 		text := stdout
 		if c.code != 0 {
 			text = stderr
@@ -93,7 +93,7 @@ func TestLedgersCommandsSayWhatTheyFindByTheirExitCode(t *testing.T) {
 	}
 
 	flip(in("seven.tlog-proof"))
-	if code, _, stderr := command(t, "ledger", "verify-proof", in("seven.tlog-proof"), "--key", key); code != 1 {
+	if code, _, stderr := runCLI(t, "ledger", "verify-proof", in("seven.tlog-proof"), "--key", key); code != 1 {
 		t.Errorf("a changed proof: exit %d, %s", code, stderr)
 	}
 	packed, err := filepath.Glob(filepath.Join(dir, "*.log.zst"))
@@ -108,14 +108,14 @@ func TestLedgersCommandsSayWhatTheyFindByTheirExitCode(t *testing.T) {
 		t.Fatal(err)
 	}
 	flip(packed[1])
-	code, _, stderr := command(t, "ledger", "verify", dir)
+	code, _, stderr := runCLI(t, "ledger", "verify", dir)
 	if code != 1 || !strings.Contains(stderr, filepath.Base(packed[1])) {
 		t.Errorf("a flipped bit: exit %d, %s", code, stderr)
 	}
 	if err := os.WriteFile(packed[1], good, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if code, _, stderr := command(t, "ledger", "verify", dir); code != 0 {
+	if code, _, stderr := runCLI(t, "ledger", "verify", dir); code != 0 {
 		t.Errorf("with the backup's segment: exit %d, %s", code, stderr)
 	}
 }
@@ -135,7 +135,7 @@ func TestEveryCommandOfTheLedgerPrintsJSONForScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	config := filepath.Join(folder(t, "tick: {interval: 1m}"), "agent.yaml")
-	code, stdout, stderr := command(t, "backtest", "--config", config, "--data", in("candles.csv"),
+	code, stdout, stderr := runCLI(t, "backtest", "--config", config, "--data", in("candles.csv"),
 		"--ledger", in("traded"))
 	if code != 0 {
 		t.Fatalf("backtest: exit %d, %q, %q", code, stdout, stderr)
@@ -159,7 +159,7 @@ func TestEveryCommandOfTheLedgerPrintsJSONForScripts(t *testing.T) {
 		{[]string{"replay", in("traded")}, map[string]string{"records": "", "ticks": "", "pruned": "0"}},
 	} {
 		name := strings.Join(c.args[:2], " ")
-		code, stdout, stderr := command(t, append(c.args, "--json")...)
+		code, stdout, stderr := runCLI(t, append(c.args, "--json")...)
 		if code != 0 || stderr != "" {
 			t.Errorf("%s: exit %d, %q", name, code, stderr)
 			continue
@@ -216,7 +216,7 @@ func TestForeignLedgerNeitherCommandsTheTerminalNorPanics(t *testing.T) {
 		{[]string{"ledger", "show", dir, "--json"}, 0, raw}, // a pipe gets the bytes that were hashed
 		{[]string{"ledger", "verify", dir + "\x1b[2J"}, 2, `\u001b[2J`},
 	} {
-		if code, stdout, stderr := command(t, c.args...); code != c.code || !strings.Contains(stdout+stderr, c.want) {
+		if code, stdout, stderr := runCLI(t, c.args...); code != c.code || !strings.Contains(stdout+stderr, c.want) {
 			t.Errorf("%q: want exit code %d and %q, got %d, %q", c.args, c.code, c.want, code, stdout+stderr)
 		}
 	}

@@ -227,7 +227,7 @@ func TestVerifyTellsAMatchAForgeryAndAMistakeApart(t *testing.T) {
 	values := s.writeHeads()
 	for wantCode, cases := range auditCases {
 		for line, want := range cases {
-			code, stdout, stderr := command(t, strings.Fields("ledger verify "+values.Replace(line))...)
+			code, stdout, stderr := runCLI(t, strings.Fields("ledger verify "+values.Replace(line))...)
 			if code != wantCode || !strings.Contains(stdout+stderr, want) || code != exitGood && stdout != "" {
 				t.Errorf("%s: want exit code %d and %q, got %d:\n%s%s", line, wantCode, want, code, stdout, stderr)
 			}

@@ -33,7 +33,7 @@ func (h host) runUntil(line, text string) (printed string) {
 		h.Fatal(err)
 	}
 	waitFor(h.T, text, func() bool {
-		_, printed, _ = command(h.T, strings.Fields(line)...)
+		_, printed, _ = runCLI(h.T, strings.Fields(line)...)
 		return strings.Contains(printed, text)
 	})
 	_ = daemon.Process.Signal(os.Interrupt) // Wait reports an early end.
@@ -136,8 +136,8 @@ words = ["KEY"]`, "KEY", secret))
 	}
 	t.Setenv("TAUD_CONFIG", "taud.toml")
 	t.Chdir(h.dir)
-	_, out, warnings := command(t, "check")
-	_, converted, _ := command(t, "init", "--from", "taud.toml")
+	_, out, warnings := runCLI(t, "check")
+	_, converted, _ := runCLI(t, "init", "--from", "taud.toml")
 	printed := out + warnings + converted + h.runUntil("status", "taud, paper, simulated prices: Running")
 	for _, want := range []string{
 		"no effect, so prices and orders are simulated: [exchanges], [thresholds], [solver], [wallet];",
@@ -152,7 +152,7 @@ words = ["KEY"]`, "KEY", secret))
 		t.Errorf("want neither the key nor mode Live, got\n%s%s", printed, readText(t, "data/manifest.toml"))
 	}
 	put(t, h.dir, "kept.toml", readText(t, "data/manifest.toml"))
-	_, kept, _ := command(t, "init", "--from", "kept.toml")
+	_, kept, _ := runCLI(t, "init", "--from", "kept.toml")
 	if _, settings, ok := strings.Cut(kept, "apiVersion"); !ok || !strings.HasSuffix(converted, settings) {
 		t.Errorf("want the kept copy to have the same settings, got\n%s", kept)
 	}
@@ -170,7 +170,7 @@ func TestSimulatedAndRealPricesHaveTheirOwnLedgers(t *testing.T) {
 	const firstBoot = "ledger show --limit 1 --json"
 	put(t, h.dir, "agent.yaml", simulated)
 	h.runUntil("status", "test, paper, simulated prices: Running")
-	_, first, _ := command(t, strings.Fields(firstBoot)...)
+	_, first, _ := runCLI(t, strings.Fields(firstBoot)...)
 
 	put(t, h.dir, "agent.yaml", polled)
 	h.expect("check --manifest-only", 0, "gives test another ledger, and keeps the one of simulated prices in")

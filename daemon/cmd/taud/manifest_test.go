@@ -63,7 +63,7 @@ func TestCheckRejectsWhatTheAPIServerRejects(t *testing.T) {
 		}
 		text := configtest.Manifest(spec) // with one field on each line
 		put(t, dir, "agent.yaml", text)
-		code, _, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
+		code, _, stderr := runCLI(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
 		for _, cause := range lines[1:] {
 			path := specPath.FindString(cause)
 			want := fmt.Sprintf("agent.yaml:%d: %s: ", lineOf(text, path), path)
@@ -169,12 +169,12 @@ func TestLiveManifestIsBacktestedWithoutItsCredentials(t *testing.T) {
 	put(t, dir, "agent.yaml", readText(t, "../../../config/samples/03-live-kraken/agent.yaml"))
 	put(t, dir, "ema.py", readText(t, filepath.Join(samples, "ema.py")))
 	put(t, dir, "candles.csv", "ts_ms,open,high,low,close,volume\n0,1,1,1,1,1\n60000,1,1,1,1,1\n120000,1,1,1,1,1")
-	if code, out, stderr := command(t, "backtest", "--config", file, "--data", filepath.Join(dir, "candles.csv"),
+	if code, out, stderr := runCLI(t, "backtest", "--config", file, "--data", filepath.Join(dir, "candles.csv"),
 		"--set", "tick.interval=1m", "--set", "economics.tradeQuantity=0.25", "--json"); code != 0 ||
 		!strings.Contains(out, "0.25") {
 		t.Errorf("backtest: exit %d, %s%s", code, out, stderr)
 	}
-	if code, _, stderr := command(t, "check", "--config", file, "--secrets-dir", dir); code != 2 ||
+	if code, _, stderr := runCLI(t, "check", "--config", file, "--secrets-dir", dir); code != 2 ||
 		!strings.Contains(stderr, `or lacks the key "api-key": there is no file `+dir+"/kraken/api-key") {
 		t.Errorf("check: expected the missing credential, found exit %d, %s", code, stderr)
 	}
@@ -194,7 +194,7 @@ func TestFlagWinsOverItsVariableAndThatOverTheSpec(t *testing.T) {
 		t.Errorf("expected the flag's level, found %s", level)
 	}
 	t.Setenv("TAUD_TAU_START_DEADLINE", "soon")
-	code, _, stderr := command(t, "check")
+	code, _, stderr := runCLI(t, "check")
 	if code != 2 || !strings.Contains(stderr, "TAUD_TAU_START_DEADLINE: expected") {
 		t.Errorf("expected an error that names the variable, found exit %d, %s", code, stderr)
 	}
@@ -206,18 +206,18 @@ func TestMissionsFileRunsAndConverts(t *testing.T) {
 	file := filepath.Join(dir, "taud.toml")
 	put(t, dir, "taud.toml", readText(t, missionFile))
 	want, err := manifest.FromTOML(file)
-	if code, out, stderr := command(t, "init", "--from", file); err != nil || code != 0 || out != string(want) {
+	if code, out, stderr := runCLI(t, "init", "--from", file); err != nil || code != 0 || out != string(want) {
 		t.Errorf("init --from: exit %d, %s%s, %v", code, out, stderr, err)
 	}
 	end := running(t, file, filepath.Join(dir, "ledger", strings.Repeat("0", 20)+".log"))
-	if code, out, stderr := command(t, "halt", "--config", file); code != 0 {
+	if code, out, stderr := runCLI(t, "halt", "--config", file); code != 0 {
 		t.Fatalf("halt: exit %d, %s%s", code, out, stderr)
 	}
 	code, log := end()
 	if code != 0 || !strings.Contains(log, `"ticking"`) {
 		t.Errorf("run: exit %d, %s", code, log)
 	}
-	_, _, warnings := command(t, "check", "--config", file)
+	_, _, warnings := runCLI(t, "check", "--config", file)
 	for _, text := range []string{log, warnings} {
 		if strings.Count(text, "/bin/tau, so the embedded engine runs the specs") != 1 {
 			t.Errorf("want one warning of the missing binary, got %s", text)

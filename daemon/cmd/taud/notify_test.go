@@ -62,7 +62,7 @@ func TestExampleOfNotificationsIsAccepted(t *testing.T) {
 func TestMissingURLOnlyWarns(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, "notifications: {heartbeat: {secretRef: {name: gone}}}")
-	code, out, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
+	code, out, stderr := runCLI(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
 	if code != 0 || !strings.Contains(out+stderr, "spec.notifications.heartbeat.secretRef: the Secret ") {
 		t.Errorf("expected exit 0 and a warning, found exit %d, %s%s", code, out, stderr)
 	}

@@ -102,7 +102,7 @@ func (s *screens) tool(name, arguments string) string {
 }
 
 func (s *screens) command(args ...string) string {
-	_, stdout, stderr := command(s.t, append(args, "--config", filepath.Join(s.dir, "agent.yaml"))...)
+	_, stdout, stderr := runCLI(s.t, append(args, "--config", filepath.Join(s.dir, "agent.yaml"))...)
 	return strings.Join(strings.Fields(stdout+stderr), " ")
 }
 

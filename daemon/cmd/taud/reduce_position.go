@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
-	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
@@ -20,7 +20,7 @@ func reduceCommand() *cobra.Command {
 	var f requestFlags
 	var keep string
 	var asked controlcmd.Reduction
-	r := requests.Request{Control: controlcmd.Reduce}
+	r := command.Request{Control: controlcmd.Reduce}
 	c := &cobra.Command{
 		Use:   "reduce --keep PERCENT",
 		Short: explain.Reduce.Short,

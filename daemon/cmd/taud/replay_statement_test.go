@@ -52,7 +52,7 @@ func withBooks(a *agenttest.Agent, body any, books *core.Books) []byte {
 // expectAudit runs taud replay, and looks for each text in its output. In a text, … stands for the rest of a line.
 func expectAudit(t *testing.T, dir string, wantCode int, texts ...string) {
 	t.Helper()
-	code, out, stderr := command(t, "replay", dir)
+	code, out, stderr := runCLI(t, "replay", dir)
 	for _, text := range texts {
 		pattern := strings.ReplaceAll(regexp.QuoteMeta(text), "…", ".*")
 		if code != wantCode || !regexp.MustCompile(pattern).MatchString(out+stderr) {
@@ -87,7 +87,7 @@ func TestStatementShowsAnOpenPosition(t *testing.T) {
 			"worst day no realized loss\n"+
 			"position  1 ETH that cost 100.10 USD; -14.10 USD unrealized at the last recorded price, 86 USD (…)\n"+
 			"The audit passed: the money in … records adds up, and every decision replays.\n")
-	_, out, _ := command(t, "replay", a.Dir, "--json")
+	_, out, _ := runCLI(t, "replay", a.Dir, "--json")
 	for _, want := range []string{`"unrealized":"-14.1"`, `"warnings":[]`, `"not_replayed":0`, `"stop_loss_bps":2000`} {
 		if !strings.Contains(out, want) {
 			t.Errorf("want %s, got %s", want, out)

@@ -21,7 +21,7 @@ func TestReplayNeverIgnoresAFlagOfTheTauBinary(t *testing.T) {
 		{"--tau-bin /missing --specs-dir .", 2, "leave out --specs-dir"},
 		{"--from-tick 3", 2, "--from-tick needs --tau-bin"},
 	} {
-		code, out, stderr := command(t, append([]string{"replay", recorded}, strings.Fields(c.flags)...)...)
+		code, out, stderr := runCLI(t, append([]string{"replay", recorded}, strings.Fields(c.flags)...)...)
 		if code != c.code || !strings.Contains(out+stderr, c.want) {
 			t.Errorf("%s: want exit code %d and %q, got %d and %s%s", c.flags, c.code, c.want, code, out, stderr)
 		}
@@ -42,7 +42,7 @@ func TestSpecCommandsShowHowAFileRunsInTau(t *testing.T) {
 		{"check", twoLosses(), 0, "engines embedded, tau (only in taud replay --tau-bin)\n"},
 		{"check", counter, 0, "taud spec show"},
 	} {
-		code, out, stderr := command(t, "spec", c.subcommand, write(t, "a.tau", c.text))
+		code, out, stderr := runCLI(t, "spec", c.subcommand, write(t, "a.tau", c.text))
 		if code != c.code || !strings.Contains(out+stderr, c.want) {
 			t.Errorf("%s: want exit code %d and %q, got %d and %s%s", c.subcommand, c.code, c.want, code, out, stderr)
 		}

@@ -48,7 +48,7 @@ func TestCheckAcceptsOrExplainsEachRuleFile(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		put(t, dir, c.file, c.text)
-		code, out, stderr := command(t, "check", "--config", manifest, "--specs-dir", dir)
+		code, out, stderr := runCLI(t, "check", "--config", manifest, "--specs-dir", dir)
 		sameWarning := strings.Contains(stderr, "not used") == strings.Contains(c.want, "not used")
 		if code != c.code || !strings.Contains(out+stderr, c.want) || !sameWarning {
 			t.Errorf("expected exit code %d and %q, found %d and %s%s", c.code, c.want, code, out, stderr)
@@ -63,7 +63,7 @@ func TestMisplacedRuleFileIsNamedAmongManyUnusedSpecs(t *testing.T) {
 		put(t, dir, "specs/"+name+".tau", "an older kernel")
 	}
 	put(t, dir, "specs/rules/mine.tau", twoLosses())
-	_, _, warnings := command(t,
+	_, _, warnings := runCLI(t,
 		"check", "--config", filepath.Join(dir, "agent.yaml"), "--specs-dir", filepath.Join(dir, "specs"))
 	for _, want := range []string{"rules/mine.tau is not used: put a rule file directly into", "4 .tau files in"} {
 		if !strings.Contains(warnings, want) {
@@ -81,7 +81,7 @@ func TestSpecCheckRefusesMistakesInARuleFile(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		put(t, dir, "a.tau", text)
-		if _, out, stderr := command(t, "spec", "check", filepath.Join(dir, "a.tau")); !strings.Contains(out, want) {
+		if _, out, stderr := runCLI(t, "spec", "check", filepath.Join(dir, "a.tau")); !strings.Contains(out, want) {
 			t.Errorf("expected %q, found %s%s", want, out, stderr)
 		}
 	}
@@ -90,7 +90,7 @@ func TestSpecCheckRefusesMistakesInARuleFile(t *testing.T) {
 func TestCheckWarnsOfALookbackInAManifestsRule(t *testing.T) {
 	for back, want := range map[string]bool{"& olast[t-1]": false, "& olast[t-2]": true} {
 		dir := folder(t, inlineRule(twoLosses("& olast[t-1]", back)))
-		code, _, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
+		code, _, stderr := runCLI(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
 		if code != 0 || strings.Contains(stderr, "within(") != want {
 			t.Errorf("%s: expected a warning: %t, found exit code %d and %s", back, want, code, stderr)
 		}
@@ -120,7 +120,7 @@ func TestReplayTriesRuleFilesOnALedgerWithoutThem(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		put(t, dir, "mine.tau", text)
-		if _, out, stderr := command(t, "replay", recorded, "--specs-dir", dir); !strings.Contains(out+stderr, want) {
+		if _, out, stderr := runCLI(t, "replay", recorded, "--specs-dir", dir); !strings.Contains(out+stderr, want) {
 			t.Errorf("expected %q, found %s%s", want, out, stderr)
 		}
 	}
@@ -136,7 +136,7 @@ func TestReplayTriesARuleOnThePriceOnALedgerWithoutOne(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, "fell.tau", "i1 : sbf := in file(\"fall(price, 1h) >= 3%\").\n"+
 		"ofire : sbf := out file(\"fire\").\nalways ofire[t] = i1[t].")
-	if _, out, stderr := command(t, "replay", a.Dir, "--specs-dir", dir); !strings.Contains(out, "rule fell.tau") {
+	if _, out, stderr := runCLI(t, "replay", a.Dir, "--specs-dir", dir); !strings.Contains(out, "rule fell.tau") {
 		t.Errorf("expected the rule to block a buy, found %s%s", out, stderr)
 	}
 }
@@ -149,7 +149,7 @@ func TestReplaySaysThatItDidNotTryAManifestsRules(t *testing.T) {
 		"risk: {}":                          "were not tried",
 	} {
 		manifest := filepath.Join(folder(t, rule), "agent.yaml")
-		if _, out, stderr := command(t, "replay", recorded, "--config", manifest); !strings.Contains(out, want) {
+		if _, out, stderr := runCLI(t, "replay", recorded, "--config", manifest); !strings.Contains(out, want) {
 			t.Errorf("expected %q, found %s%s", want, out, stderr)
 		}
 	}
@@ -168,14 +168,14 @@ rule inline
   in   "lost"=0 "won"=0 "within(ostart, 24h)"=1
   out  olast=1 ostart=0 ofire=1
 `
-	if _, out, stderr := command(t, "why", "--ledger", a.Dir, "--specs"); !strings.Contains(out, want) {
+	if _, out, stderr := runCLI(t, "why", "--ledger", a.Dir, "--specs"); !strings.Contains(out, want) {
 		t.Errorf("expected %s, found %s%s", want, out, stderr)
 	}
 }
 
 func TestBacktestRefusesAMissingSpecsFolder(t *testing.T) {
 	dir := folder(t)
-	code, _, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", "sp500-daily",
+	code, _, stderr := runCLI(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", "sp500-daily",
 		"--specs-dir", filepath.Join(dir, "misspelled"))
 	if code != 2 || !strings.Contains(stderr, "expected a folder") {
 		t.Errorf("expected the folder to be refused, found exit code %d and %s", code, stderr)
@@ -192,7 +192,7 @@ func TestEditedOrRemovedRuleFileIsReported(t *testing.T) {
 	end := running(t, config, segment, "--specs-dir", own)
 	for pause, want := range map[string]bool{"24h": false, "48h": true} {
 		put(t, own, "a.tau", twoLosses("24h", pause))
-		if _, out, _ := command(t, "status", "--config", config); strings.Contains(out, "file has changed") != want {
+		if _, out, _ := runCLI(t, "status", "--config", config); strings.Contains(out, "file has changed") != want {
 			t.Errorf("with a pause of %s: expected a reminder: %t, found %s", pause, want, out)
 		}
 	}

@@ -35,7 +35,7 @@ items:
 func TestPortfolioWithNothingToGuardDoesNotStartInPart(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, "agent.yaml", fmt.Sprintf(pushedMarkets, "http://localhost"))
-	code, _, stderr := command(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
+	code, _, stderr := runCLI(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
 	if code != exitUnsaid || !strings.Contains(stderr, "inbox.secretRef") {
 		t.Errorf("want an error for the missing token, got %d: %s", code, stderr)
 	}
@@ -58,7 +58,7 @@ func TestCommandsAndPortsServeAllAgentsOfAFileLong(t *testing.T) {
 		var last string
 		defer func() { t.Logf("taud %s\n%s", line, last) }()
 		waitFor(t, want, func() bool {
-			code, stdout, stderr := command(t, append(strings.Fields(line), "--config", file)...)
+			code, stdout, stderr := runCLI(t, append(strings.Fields(line), "--config", file)...)
 			last = stdout + stderr
 			return code == wantCode && regexp.MustCompile("(?s)"+want).MatchString(last)
 		})

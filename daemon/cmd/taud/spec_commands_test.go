@@ -26,7 +26,7 @@ func TestSpecRunWritesTheInitialRowsThenOneRowAnInputLine(t *testing.T) {
 		"iup : sbf := in file(\"up.in\").\nolow : sbf := out file(\"low.out\").\nom : sbf := out file(\"m.out\").\n"+
 			"always (olow[t] = iup[t] & olow[t-1]' | iup[t]' & olow[t-1]) && (om[t] = iup[t] & olow[t-1]) && "+
 			"(olow[0] = 1).\n")
-	code, stdout, stderr := command(t, "spec", "run", spec, "--inputs", write(t, "in.csv", "iup\n1\n1\n0\n"))
+	code, stdout, stderr := runCLI(t, "spec", "run", spec, "--inputs", write(t, "in.csv", "iup\n1\n1\n0\n"))
 	if want := "olow,om\n1,0\n0,1\n1,0\n1,0\n"; code != 0 || stdout != want || stderr != "" {
 		t.Fatalf("expected exit 0 and %q, found exit %d, %q, %q", want, code, stdout, stderr)
 	}
@@ -36,7 +36,7 @@ func TestSpecRunTakesTheColumnsByTheirNames(t *testing.T) {
 	spec := write(t, "c.tau",
 		"ia : sbf := in console.\nib : bv[8] := in console.\nox : sbf := out console.\noy : bv[8] := out console.\n"+
 			"always (ox[t] = ia[t]') && (oy[t] = ib[t]).\n")
-	code, stdout, stderr := command(t, "spec", "run", spec, "--inputs", write(t, "in.csv", "ib,ia\n200,1\n7,0\n"))
+	code, stdout, stderr := runCLI(t, "spec", "run", spec, "--inputs", write(t, "in.csv", "ib,ia\n200,1\n7,0\n"))
 	if want := "ox,oy\n0,200\n1,7\n"; code != 0 || stdout != want {
 		t.Fatalf("expected exit 0 and %q, found exit %d, %q, %q", want, code, stdout, stderr)
 	}
@@ -63,7 +63,7 @@ func TestSpecRunSaysWhichLineOfTheInputsIsWrong(t *testing.T) {
 		{"a column too few", "ia,ib\n1\n", 2, "ox,oy\n", "line 2: wrong number of fields"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			code, stdout, stderr := command(t, "spec", "run", spec, "--inputs", write(t, "in.csv", c.csv))
+			code, stdout, stderr := runCLI(t, "spec", "run", spec, "--inputs", write(t, "in.csv", c.csv))
 			if code != c.code || stdout != c.stdout || !strings.Contains(stderr, c.want) {
 				t.Fatalf("expected exit %d, %q and %q, found exit %d, %q and %q",
 					c.code, c.stdout, c.want, code, stdout, stderr)
@@ -76,7 +76,7 @@ func TestSpecCheckPrintsTheStreamsAndTheReasonsOfARefusal(t *testing.T) {
 	good := write(t, "good.tau", counter)
 	bad := write(t, "bad.tau",
 		"i1 : sbf := in console.\no1 : sbf := out console.\nalways o1[t] = i1[t-1].\n")
-	code, stdout, stderr := command(t, "spec", "check", good, bad)
+	code, stdout, stderr := runCLI(t, "spec", "check", good, bad)
 	for _, want := range []string{
 		"good.tau: valid, look-back 1, engines embedded, tau (session and file, through its REPL: bit-vectors)\n",
 		"  in  iup                  sbf    up.in\n",
@@ -90,14 +90,14 @@ func TestSpecCheckPrintsTheStreamsAndTheReasonsOfARefusal(t *testing.T) {
 	if code != 1 || stderr != "1 of 2 specs are invalid\n" {
 		t.Errorf("expected exit 1, found exit %d, %q", code, stderr)
 	}
-	if code, _, _ := command(t, "spec", "check", good); code != 0 {
+	if code, _, _ := runCLI(t, "spec", "check", good); code != 0 {
 		t.Errorf("expected exit 0, found %d", code)
 	}
-	if code, _, stderr := command(t, "spec", "check", good+".gone"); code != 2 ||
+	if code, _, stderr := runCLI(t, "spec", "check", good+".gone"); code != 2 ||
 		!strings.Contains(stderr, "good.tau.gone") {
 		t.Errorf("expected exit 2 and the file's name, found exit %d, %q", code, stderr)
 	}
-	if code, _, _ := command(t, "spec", "run", bad, "--inputs", bad); code != 1 {
+	if code, _, _ := runCLI(t, "spec", "run", bad, "--inputs", bad); code != 1 {
 		t.Errorf("expected a refused spec to exit with 1, found %d", code)
 	}
 }
@@ -117,7 +117,7 @@ func TestFileThatIsNoSpecIsNotShown(t *testing.T) {
 			{"backtest", "--config", file, "--data", file, "--ledger", filepath.Join(dir, "ledger")},
 			{"ledger", "verify-proof", file, "--key", "a+b"}, {"ledger", "verify", dir, "--key", file},
 		} {
-			code, stdout, stderr := command(t, args...)
+			code, stdout, stderr := runCLI(t, args...)
 			if said := stdout + stderr; code == 0 || strings.Contains(said, secret[1:9]) || strings.Contains(said,
 				apiKey[:8]) || strings.Contains(said, apiSecret[:8]) {
 				t.Errorf("%s, %v: expected an error without the file's text, found exit %d: %s", name, args, code, said)

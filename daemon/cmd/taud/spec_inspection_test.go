@@ -55,14 +55,14 @@ func TestWhyShowsTheGuardsAndTheStreamsOfATick(t *testing.T) {
 	tick := fmt.Sprint(a.State().Tick)
 	a.Tick(10)
 	a.Stop()
-	_, out, stderr := command(t, "why", "--ledger", a.Dir, "--tick", tick, "--specs")
+	_, out, stderr := runCLI(t, "why", "--ledger", a.Dir, "--tick", tick, "--specs")
 	golden.Compare(t, "testdata/why-specs.txt", out+stderr)
 
 	var answer struct {
 		Why   string
 		Trace trace.Tick
 	}
-	_, encoded, _ := command(t, "why", "--ledger", a.Dir, "--tick", tick, "--specs", "--json")
+	_, encoded, _ := runCLI(t, "why", "--ledger", a.Dir, "--tick", tick, "--specs", "--json")
 	a.Must(json.Unmarshal([]byte(encoded), &answer))
 	if got := answer.Why + "\n\n" + strings.Join(answer.Trace.Lines(), "\n") + "\n"; got != out {
 		t.Errorf("expected the JSON to have the same as the text, found %s", encoded)
@@ -97,7 +97,7 @@ func TestQuarantineNamesTheInvariantThatAKernelBreaks(t *testing.T) {
 		if q := r.Quarantine; q.Invariant != want || q.Spec != specs.InvariantPack {
 			t.Errorf("expected the invariant %s of spec 04, found %+v", want, q)
 		}
-		_, why, _ := command(t, "why", "--ledger", a.Dir)
+		_, why, _ := runCLI(t, "why", "--ledger", a.Dir)
 		rows := status.Rows(&status.Agent{
 			Quarantine: r.Quarantine.Status(), Command: func(string, ...string) string { return "" },
 		}, time.Now())
@@ -142,7 +142,7 @@ func TestReplayFindsTheFirstTickThatAnEditChanges(t *testing.T) {
 		{"what follows", backup, editedKernel(t, holdsWhileStale...), "run taud backtest"},
 		{"a folder without specs", a.Dir, t.TempDir(), "expected kernel.tau or a supporting spec"},
 	} {
-		_, out, stderr := command(t, "replay", c.ledger, "--specs-dir", c.specs)
+		_, out, stderr := runCLI(t, "replay", c.ledger, "--specs-dir", c.specs)
 		if !strings.Contains(out+stderr, c.want) {
 			t.Errorf("%s: expected %q, found %s%s", c.name, c.want, out, stderr)
 		}
@@ -171,7 +171,7 @@ func TestEveryCommandFindsTheKernelOfACopiedFolder(t *testing.T) {
 			{"replay", recorded.Dir, "--specs-dir", dir},
 			{"backtest", "--config", manifest, "--specs-dir", dir, "--data", "sp500-daily"},
 		} {
-			code, _, stderr := command(t, args...)
+			code, _, stderr := runCLI(t, args...)
 			if code == 0 || !strings.Contains(stderr, filepath.Base(name)+":2:1: expected") {
 				t.Errorf("%s with %s: expected that kernel to be refused, found %d: %s", args[0], name, code, stderr)
 			}
@@ -191,7 +191,7 @@ func TestProveAndReplayFindTheKernelThatRunWouldRead(t *testing.T) {
 	refused := func(flags ...string) {
 		t.Helper()
 		for _, args := range [][]string{{"spec", "prove", edited}, {"replay", recorded.Dir, "--specs-dir", edited}} {
-			if _, _, stderr := command(t, append(args, flags...)...); !strings.Contains(stderr, "mine.tau:2:1") {
+			if _, _, stderr := runCLI(t, append(args, flags...)...); !strings.Contains(stderr, "mine.tau:2:1") {
 				t.Errorf("%s %v: expected mine.tau to be refused, found %s", args[0], flags, stderr)
 			}
 		}
@@ -209,7 +209,7 @@ func TestEditOfTheBurnSignalMattersOnlyToAnAgentThatBurns(t *testing.T) {
 		a.Start()
 		a.Tick(100)
 		a.Stop()
-		if _, out, stderr := command(t, "replay", a.Dir, "--specs-dir", neverBurns); !strings.Contains(out, want) {
+		if _, out, stderr := runCLI(t, "replay", a.Dir, "--specs-dir", neverBurns); !strings.Contains(out, want) {
 			t.Errorf("a share of %d: expected %q, found %s%s", share, want, out, stderr)
 		}
 	}
@@ -217,7 +217,7 @@ func TestEditOfTheBurnSignalMattersOnlyToAnAgentThatBurns(t *testing.T) {
 
 func TestCheckSaysWhereEachSpecComesFromAndWhichFileIsUnused(t *testing.T) {
 	manifest := filepath.Join(folder(t), "agent.yaml")
-	if _, out, _ := command(t, "check", "--config", manifest); !strings.Contains(out, "the standard Tau specs") {
+	if _, out, _ := runCLI(t, "check", "--config", manifest); !strings.Contains(out, "the standard Tau specs") {
 		t.Errorf("expected the bundled specs, found %s", out)
 	}
 	dir := editedKernel(t, holdsWhileStale...)
@@ -227,7 +227,7 @@ func TestCheckSaysWhereEachSpecComesFromAndWhichFileIsUnused(t *testing.T) {
 	put(t, dir, specs.KernelV35, "edited, but kernel.tau comes first")
 	put(t, dir, "7_entry.tau", "misnamed")
 	put(t, dir, "specs/"+specs.KernelLongHold, "too deep, and for another agent")
-	_, out, stderr := command(t, "check", "--config", manifest, "--specs-dir", dir)
+	_, out, stderr := runCLI(t, "check", "--config", manifest, "--specs-dir", dir)
 	for _, want := range []string{
 		"06      bundled\n", "07      " + filepath.Join(dir, specs.EntryAdapter), "kernel  " + dir + "/kernel.tau\n",
 		"/7_entry.tau is not used", "/kernel/v35_integrated.tau is not used: put each spec",

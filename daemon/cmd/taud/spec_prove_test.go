@@ -39,7 +39,7 @@ func specsFolder(t *testing.T) string {
 func proveIn(t *testing.T, dir string, more ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	file := write(t, "agent.yaml", configtest.Manifest(fastSpec, smallLimits))
-	return command(t, append([]string{"spec", "prove", dir, "--config", file}, more...)...)
+	return runCLI(t, append([]string{"spec", "prove", dir, "--config", file}, more...)...)
 }
 
 func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADisciplineLong(t *testing.T) {
@@ -157,7 +157,7 @@ func TestSpecProveTakesTheLimitsOfAConfigurationLong(t *testing.T) {
 	file := write(t, "agent.yaml",
 		configtest.Manifest(fastSpec, "quarantine: {clearTicks: 1, failHoldTicks: 3, release: Manual}",
 			"risk: {cooldownTicks: 0, maxPositionTicks: 1}"))
-	code, stdout, stderr := command(t, "spec", "prove", specsFolder(t), "--config", file)
+	code, stdout, stderr := runCLI(t, "spec", "prove", specsFolder(t), "--config", file)
 	if want := "fail hold 3, clear 1, cooldown 0, position 1 ticks; release manual\n"; code != 0 ||
 		!strings.Contains(stdout, want) {
 		t.Errorf("expected exit 0 and %q, found exit %d, %s %s", want, code, stdout, stderr)
@@ -190,7 +190,7 @@ func TestSpecProveSaysWhenItCouldNotTell(t *testing.T) {
 		{"no folder", nil, "usage: taud spec prove SPECS_DIR"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			code, _, stderr := command(t, append([]string{"spec", "prove"}, c.args...)...)
+			code, _, stderr := runCLI(t, append([]string{"spec", "prove"}, c.args...)...)
 			if code != 2 || !strings.Contains(stderr, c.want) {
 				t.Fatalf("expected exit 2 and %q, found exit %d, %q", c.want, code, stderr)
 			}
@@ -210,7 +210,7 @@ func TestKernelThatHoldsForLongerThan05CanCountIsRefused(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "kernel.tau"), text, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		code, _, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"), "--specs-dir", dir)
+		code, _, stderr := runCLI(t, "check", "--config", filepath.Join(dir, "agent.yaml"), "--specs-dir", dir)
 		if refused := want != ""; refused != (code == 2) || refused && !strings.Contains(stderr, want) {
 			t.Errorf("%s ticks: expected %q, found exit %d, %s", ticks, want, code, stderr)
 		}
@@ -219,12 +219,12 @@ func TestKernelThatHoldsForLongerThan05CanCountIsRefused(t *testing.T) {
 
 func TestSpecProveHasNothingToProveForRuleFiles(t *testing.T) {
 	dir := filepath.Dir(write(t, "mine.tau", twoLosses()))
-	code, _, stderr := command(t, "spec", "prove", dir)
+	code, _, stderr := runCLI(t, "spec", "prove", dir)
 	if code != 0 || !strings.Contains(stderr, "needs no proof") || strings.Count(stderr, "\n") != 1 {
 		t.Errorf("expected exit 0 and only the note, found exit %d, %q", code, stderr)
 	}
 	put(t, dir, "kernal.tau", specs.Bundled()["v35_integrated.tau"]+"# edited\n")
-	if code, _, stderr := command(t, "spec", "prove", dir); code != 2 {
+	if code, _, stderr := runCLI(t, "spec", "prove", dir); code != 2 {
 		t.Errorf("expected exit 2 for a misnamed kernel, found exit %d, %q", code, stderr)
 	}
 }

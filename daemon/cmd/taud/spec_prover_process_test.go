@@ -112,7 +112,7 @@ func TestCheckWarnsOfAnEditThatNoProofCovers(t *testing.T) {
 	text := specs.Bundled()[file]
 	at := strings.LastIndex(text, "<=")
 	put(t, dir, file, text[:at]+"<"+text[at+2:])
-	code, _, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"), "--specs-dir", dir)
+	code, _, stderr := runCLI(t, "check", "--config", filepath.Join(dir, "agent.yaml"), "--specs-dir", dir)
 	if code != 0 || !strings.Contains(stderr, "mode Live buys nothing with these specs, which are not checked: "+file) {
 		t.Errorf("expected exit 0 and a warning, found exit %d, %s", code, stderr)
 	}

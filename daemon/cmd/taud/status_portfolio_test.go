@@ -28,7 +28,7 @@ func TestStoppedPaperPortfolioShowsWhatItHeldWithoutAWarning(t *testing.T) {
 	btc, stop := standIn(t, "agent.yaml", "btc/paper-BTC-USD")
 	stop()
 	held.Must(os.CopyFS(btc.LedgerDir, os.DirFS(held.Dir)))
-	code, stdout, stderr := command(t, "status")
+	code, stdout, stderr := runCLI(t, "status")
 	const want = `2 markets, paper, all stopped. taud run starts them.
 btc: no daemon is running. Its ledger ends with 1 BTC.
 eth: no daemon is running. It has no ledger here.
@@ -87,7 +87,7 @@ func TestStatusJSONHasOneShape(t *testing.T) {
 		"status --json --all":       {btc, eth},
 		"status --json --agent eth": {eth},
 	} {
-		code, stdout, stderr := command(t, strings.Fields(args)...)
+		code, stdout, stderr := runCLI(t, strings.Fields(args)...)
 		if code != 1 {
 			t.Errorf("%s: want exit 1, got %d and %s", args, code, stderr)
 		}

@@ -56,17 +56,17 @@ func TestStatusReportsAStrategyThatFails(t *testing.T) {
 	config := filepath.Join(dir, "agent.yaml")
 	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"))
 	waitFor(t, "a strategy that fails", func() bool {
-		_, out, _ := command(t, "status", "--config", config)
+		_, out, _ := runCLI(t, "status", "--config", config)
 		return strings.Contains(out, "Check the strategy and its log") &&
 			strings.Contains(out, "request to the strategy failed (the service could not be reached")
 	})
 	const changed = "the manifest has changed since startup"
-	if _, out, _ := command(t, "status", "--config", config); strings.Contains(out, changed) {
+	if _, out, _ := runCLI(t, "status", "--config", config); strings.Contains(out, changed) {
 		t.Errorf("expected no change of the manifest, found %s", out)
 	}
 	put(t, dir, "agent.yaml",
 		configtest.Manifest(fastSpec, strategy, "notifications: {heartbeat: {url: 'http://127.0.0.1:1/'}}"))
-	if _, out, _ := command(t, "status", "--config", config); !strings.Contains(out, changed) {
+	if _, out, _ := runCLI(t, "status", "--config", config); !strings.Contains(out, changed) {
 		t.Errorf("after an edit of the notifications: expected %q, found %s", changed, out)
 	}
 	if code, out, stderr := exited(t, taud(t, "halt", "--config", config)); code != 0 {

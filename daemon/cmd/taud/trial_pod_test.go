@@ -38,7 +38,7 @@ economics: {capital: "1000", tradeQuantity: "0.02"}
 risk: {maxLossPerDay: "15", maxTotalLoss: "75"}
 `, exchange.URL, source), spec))
 	result := filepath.Join(dir, "result")
-	code, _, stderr := command(t,
+	code, _, stderr := runCLI(t,
 		append([]string{"trial", result, "--admitted", "--config", filepath.Join(dir, "agent.yaml")}, flags...)...)
 	message, _ := os.ReadFile(result) // a pass writes none
 	if (code == 0) != (len(message) == 0) {
@@ -85,7 +85,7 @@ func TestTrialOfALimitInPercentHasTheWordsOfCheck(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, "agent.yaml", configtest.Manifest(live, tiny))
 	put(t, dir, "data/test/live-ETH-USD/manifest.yaml", configtest.Manifest(live))
-	code, stdout, warnings := command(t, "check", "--manifest-only", "--config", filepath.Join(dir, "agent.yaml"))
+	code, stdout, warnings := runCLI(t, "check", "--manifest-only", "--config", filepath.Join(dir, "agent.yaml"))
 	if code != exitWrong {
 		t.Errorf("expected the exit code 1 for an edit that is held back, found %d", code)
 	}
@@ -94,7 +94,7 @@ func TestTrialOfALimitInPercentHasTheWordsOfCheck(t *testing.T) {
 			t.Errorf("expected taud check to print %q, found %s%s", want, stdout, warnings)
 		}
 	}
-	code, stdout, _ = command(t, "check", "--manifest-only", "--config", filepath.Join(dir, "agent.yaml"),
+	code, stdout, _ = runCLI(t, "check", "--manifest-only", "--config", filepath.Join(dir, "agent.yaml"),
 		"--accept-limits", "stopLossBps=3,maxDrawdownBps=50")
 	if code != 0 || strings.Contains(stdout, "is held back") {
 		t.Errorf("expected the flag to force the edit, found the exit code %d and %s", code, stdout)

@@ -29,7 +29,7 @@ func TestWhyShowsTheLossLimitsAsTheyStoodAfterTheTick(t *testing.T) {
 		"6": "2 of 200 used. Total loss limit: 2 of 500 used.\n",
 		"7": "2 of 150 used.",
 	} {
-		_, out, stderr := command(t, "why", "--ledger", a.Dir, "--tick", tick)
+		_, out, stderr := runCLI(t, "why", "--ledger", a.Dir, "--tick", tick)
 		if !strings.Contains(out, "\nDaily loss limit: "+want) {
 			t.Errorf("tick %s: expected %q, found %s%s", tick, want, out, stderr)
 		}
@@ -50,7 +50,7 @@ func TestWhyExplainsABuyThatEndedUnfilled(t *testing.T) {
 	a.Until("a buy", 10, func() bool { return len(a.Outcomes()) > 0 })
 	a.Stop()
 	const want = "\nThe buy ended unfilled (expired). No offer met its limit price in time.\n"
-	_, out, stderr := command(t, "why", "--ledger", a.Dir)
+	_, out, stderr := runCLI(t, "why", "--ledger", a.Dir)
 	if !strings.Contains(out, "Ordered a buy") || !strings.Contains(out, want) {
 		t.Errorf("expected a buy and %q, found %s%s", want, out, stderr)
 	}
@@ -68,7 +68,7 @@ func TestWhyTellsTheRetriesOfATooSmallPositionOnce(t *testing.T) {
 }
 
 func TestWhyDoesNotTakeAWrongFolderForANewAgent(t *testing.T) {
-	code, _, stderr := command(t, "why", "--ledger", t.TempDir())
+	code, _, stderr := runCLI(t, "why", "--ledger", t.TempDir())
 	if code == 0 || !strings.Contains(stderr, "is not a ledger") {
 		t.Errorf("want a failure that names the mistake, got exit %d and %q", code, stderr)
 	}
