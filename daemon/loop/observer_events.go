@@ -175,8 +175,8 @@ func (l *Loop) emit(obs *core.Observation, d *core.Decision, took time.Duration)
 	}
 }
 
-// NowMS returns the Unix time in milliseconds on the clock of the loop's ticks. It is 0 for a RunStatus that no
-// loop has made.
+// NowMS returns the Unix time in milliseconds on the clock of the loop's ticks. It is 0 for a
+// RunStatus that no loop has made.
 func (s *RunStatus) NowMS() int64 {
 	if s.loop == nil {
 		return 0

@@ -246,7 +246,10 @@ func (v lagging) Account(ctx context.Context) core.Account {
 }
 
 func TestBalanceThatLagsABuyByUnderTenSecondsSellsNothing(t *testing.T) {
-	for delay, want := range map[time.Duration]core.AnomalyCode{10 * time.Second: "", 11 * time.Second: core.BalanceLow} {
+	for delay, want := range map[time.Duration]core.AnomalyCode{
+		10 * time.Second: "",
+		11 * time.Second: core.BalanceLow,
+	} {
 		t.Run(delay.String(), func(t *testing.T) {
 			g := newGuarded(t, "tick: {interval: 2s}", "risk: {stopCheckInterval: 1s}")
 			g.UseVenue(lagging{g.exchange, g, delay})

@@ -133,7 +133,9 @@ func TestOnTradeGetsOnlyTradesAndBurnsInTheirOrder(t *testing.T) {
 
 func TestSaleAfterSilenceIsNotCreditedToTheStrategy(t *testing.T) {
 	r := newRecorder(t)
-	e := loop.TickEvent{RunStatus: loop.RunStatus{State: &core.State{}}, Obs: &core.Observation{}, Decision: &core.Decision{}}
+	e := loop.TickEvent{
+		RunStatus: loop.RunStatus{State: &core.State{}}, Obs: &core.Observation{}, Decision: &core.Decision{},
+	}
 	for why, want := range map[reason.Code]string{
 		"":                    "the strategy asked to sell",
 		reason.StrategySilent: "the strategy missed too many responses in a row",

@@ -32,7 +32,8 @@ func (r recorder) show(codes []string, now time.Time) {
 		case "StrategyDown":
 			report.Problems = []v1alpha1.Problem{{Code: "StrategyDown", Message: "the strategy is down"}}
 		case "ClockStep", "VenueUnreachable", "DiskLow":
-			tick.Decision.Facts.Warnings = append(tick.Decision.Facts.Warnings, core.Anomaly{Code: core.AnomalyCode(code)})
+			warning := core.Anomaly{Code: core.AnomalyCode(code)}
+			tick.Decision.Facts.Warnings = append(tick.Decision.Facts.Warnings, warning)
 			report.Blocks = append(report.Blocks, v1alpha1.Block{Code: "Warning"})
 		default:
 			report.Blocks = append(report.Blocks, v1alpha1.Block{Code: code})

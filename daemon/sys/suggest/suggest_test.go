@@ -26,7 +26,8 @@ func TestKubectlAddsEachMissingFlagOnce(t *testing.T) {
 		got := strings.NewReplacer("^", "", "$", "").Replace(c)
 		want := strings.NewReplacer("^", " -n desk", "$", " --context 'my prod'").Replace(c)
 		for range 2 {
-			got = suggest.Kubectl(got, "eth", suggest.Namespace("desk"), suggest.Flag{Name: "--context", Value: "my prod"})
+			got = suggest.Kubectl(got, "eth", suggest.Namespace("desk"),
+				suggest.Flag{Name: "--context", Value: "my prod"})
 			if got != want {
 				t.Errorf("want %q, got %q", want, got)
 			}

@@ -109,7 +109,9 @@ type tradeEnd struct {
 
 // play runs a step with a strategy that signals its buy only once. It calls disturb just before the
 // step. It returns the books some time later, and the reasons of all quarantines until then.
-func (s tradeStep) play(t *testing.T, setUp string, disturb func(*world)) (end tradeEnd, quarantines []core.AnomalyCode) {
+func (s tradeStep) play(
+	t *testing.T, setUp string, disturb func(*world),
+) (end tradeEnd, quarantines []core.AnomalyCode) {
 	t.Setenv("GODEBUG", "tlsmlkem=0") // see runTwin
 	r := runWith(t, must(parse(setUp+" stop parts onelong:")), traceOutput(), func(w *world) {
 		if s.event.name != "" {
