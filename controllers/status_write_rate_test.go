@@ -61,6 +61,39 @@ func TestHeadOfAChangeOfStateIsWrittenOnceItIsArchived(t *testing.T) {
 	w.expectWrites("a later head")
 }
 
+// TestLateReportIsReplacedAMinuteAfterItWasMade: during a fleet's start, renewals fail, and the operator
+// lags. If the minute began with the write, the status would show a report of over 80 s ago.
+func TestLateReportIsReplacedAMinuteAfterItWasMade(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	pod := w.running(nil)
+	w.later(v1alpha1.FigureInterval)
+	late := w.showing(pod, 20)
+	w.later(20 * time.Second)
+	w.report(late)
+	w.expectWrites("a late report", toStatus)
+	w.later(30 * time.Second)
+	w.report(w.showing(pod, 21))
+	w.expectWrites("50 s after that report")
+	w.later(10 * time.Second)
+	w.report(w.showing(pod, 22))
+	w.expectWrites("a minute after that report", toStatus)
+	w.expectHead(22)
+}
+
+func TestDaemonWithAFastClockDoesNotDelayItsFigures(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	pod := w.running(nil)
+	for _, size := range []int64{20, 21} {
+		w.later(v1alpha1.FigureInterval)
+		r := w.showing(pod, size)
+		r.UnixMilli += 20_000
+		w.report(r)
+		w.expectWrites("the next minute", toStatus)
+	}
+}
+
 // withUnwrittenHead returns an agent whose status has 9 records, while the operator has witnessed 20.
 func withUnwrittenHead(t *testing.T) *world {
 	t.Helper()

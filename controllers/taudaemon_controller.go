@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -173,7 +174,7 @@ func (r *TauDaemonReconciler) publish(
 	if changed {
 		m.SizeAtChange = status.LedgerSize(c.next)
 	}
-	recent := seen.Now.Sub(lastWrite(m, c.stored, seen.Now)) < v1alpha1.FigureInterval
+	recent := seen.Now.Sub(figuresTime(m, c.stored, seen.Now)) < v1alpha1.FigureInterval
 	if !changed && !status.Reaches(c.stored, c.next, m.SizeAtChange) && seen.ReportState.Current() != nil && recent {
 		m.Unwritten = c.next
 		return nil
@@ -195,10 +196,11 @@ func (r *TauDaemonReconciler) publish(
 	return nil
 }
 
-// lastWrite returns when the status was last written. After an operator restart it uses the stored
-// report's time, so that not all statuses are rewritten at once.
-func lastWrite(m *plan.Memory, stored *v1alpha1.TauDaemonStatus, now time.Time) time.Time {
-	if d := stored.Daemon; m.Written.IsZero() && d != nil && d.ReportTime != nil && !d.ReportTime.After(now) {
+// figuresTime returns the time that the stored figures describe, which is that of their report. The time
+// of the write would not do. Under load, a status is written with a report that is already old, and
+// after a restart all statuses would be rewritten at once. It is used only if the daemon's clock is ahead.
+func figuresTime(m *plan.Memory, stored *v1alpha1.TauDaemonStatus, now time.Time) time.Time {
+	if d := stored.Daemon; d != nil && d.ReportTime != nil && !d.ReportTime.After(cmp.Or(m.Written, now)) {
 		return d.ReportTime.Time
 	}
 	return m.Written
