@@ -363,7 +363,8 @@ func (h *Held) end(err error) {
 // the next renewal.
 func (h *Held) watch(ctx context.Context) {
 	pauses := backoff.ExponentialBackOff{
-		InitialInterval: 800 * time.Millisecond, Multiplier: 2, MaxInterval: 24 * time.Second, RandomizationFactor: 0.25,
+		InitialInterval: 800 * time.Millisecond, MaxInterval: 24 * time.Second,
+		Multiplier: 2, RandomizationFactor: 0.25,
 	}
 	for ctx.Err() == nil {
 		pause := minGap

@@ -1,3 +1,4 @@
+//nolint:contextcheck // helpers take the context of the test, whose bubble ends before it
 package lease
 
 import (
@@ -51,7 +52,8 @@ func TestAcquireReadsLittleWhileNoReleaseCanCome(t *testing.T) {
 }
 
 func TestHandoverTakesASecondHoweverLongTheHolderStays(t *testing.T) {
-	for _, stays := range []time.Duration{3500 * time.Millisecond, 16500 * time.Millisecond, 611500 * time.Millisecond} {
+	for _, whole := range []time.Duration{3 * time.Second, 16 * time.Second, 611 * time.Second} {
+		stays := whole + 500*time.Millisecond
 		bubble(t, func(t *testing.T, ctx context.Context) {
 			cl := newCluster()
 			holder := acquire(t, options(&link{cluster: cl}, "old"))
