@@ -131,7 +131,6 @@ func (p inPod) leaseOptions(d *daemon) lease.Options {
 		Duration:       30 * time.Second,
 		ReportInterval: 10 * time.Second,
 		LedgerLocked:   d.locked,
-		MayHold:        d.mayHold,
 		OtherDuration:  lease.MaxDuration,
 		Clock:          d.host.clock().Boot,
 		Attest:         d.attest,
@@ -144,6 +143,7 @@ func (p inPod) leaseOptions(d *daemon) lease.Options {
 		o.ReportInterval = d.Config.Report.Interval
 	}
 	if d.replayed != nil {
+		o.MayHold = d.replayed.State.Holds()
 		o.LedgerEpoch = d.replayed.epoch
 		o.OtherDuration = time.Duration(d.replayed.lastBoot.LeaseMS) * time.Millisecond
 	}

@@ -9,12 +9,14 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/recovery"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/lease"
@@ -49,8 +51,11 @@ func (onHost) loadHistory(context.Context, *daemon) error { return nil }
 // exists. Without a Lease this daemon could not trade, so it must not take the ledger's lock from a
 // daemon that can.
 func (p inPod) loadHistory(ctx context.Context, d *daemon) error {
-	retry := lease.Retry{MayHold: d.mayHold}
+	// The ledger is not open yet, so its files are read for this, but only after a failure.
+	mayHold := sync.OnceValue(func() bool { return state.Of(d.Config).Holding() != "" })
+	var retry lease.Retry
 	l, err := retry.Await(ctx, p.api, func(err error) {
+		retry.MayHold = mayHold()
 		d.waitingFor(fmt.Sprintf("the Lease can't be used yet: %v", err))
 	})
 	if err != nil {
@@ -163,10 +168,12 @@ type openedLedger struct {
 }
 
 // waitForLedger opens the ledger, and waits for as long as recovery.Choose says so. Each attempt begins
-// with the Lease as it is then.
+// with the Lease as it is then. A pod that is being replaced frees the lock within a minute, so after
+// that minute the attempts back off.
 func (d *daemon) waitForLedger(ctx context.Context) (openedLedger, error) {
 	defer d.closers.close(d.log, notices, notices)
-	for {
+	var retry lease.Retry
+	for late := after(time.Minute); ; {
 		if err := d.platform.loadHistory(ctx, d); err != nil {
 			return openedLedger{}, err
 		}
@@ -185,7 +192,11 @@ func (d *daemon) waitForLedger(ctx context.Context) (openedLedger, error) {
 			Reason: string(why), Message: d.lastWait, Retrying: true,
 			Halt: &v1alpha1.HaltReport{By: v1alpha1.HaltByDaemon, EndsWith: v1alpha1.HaltEndsWithRetry},
 		})
-		if !pause(ctx) {
+		rest := pause
+		if late() {
+			rest = retry.Wait
+		}
+		if !rest(ctx) {
 			return openedLedger{}, ctx.Err()
 		}
 	}

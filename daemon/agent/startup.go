@@ -51,9 +51,6 @@ type daemon struct {
 	manifest []byte
 	// refusal is about edited price sources. Run passes it to the next run: see edit_price_sources.go.
 	refusal sourceRefusal
-	// mayHold is true if the ledger had a position or an open buy when this process last knew it. Run
-	// passes it to the next run, which then does not back off from the Lease.
-	mayHold bool
 	// sandboxErr is why strategy programs can't be sandboxed on this machine, or nil.
 	sandboxErr error
 	log        logr.Logger
@@ -123,7 +120,6 @@ type Options struct {
 func Run(ctx context.Context, o Options) error {
 	var retried v1alpha1.Report
 	var refusal sourceRefusal
-	var mayHold bool
 	o.Lease = keepLeaseClient(o.Lease)
 	logQueue := o.Host.NewLogQueue()
 	defer logQueue.Close()
@@ -135,7 +131,6 @@ func Run(ctx context.Context, o Options) error {
 			bootID: lease.NewBootID(), member: cmp.Or(o.Member, &Member{}),
 		}
 		d.token = o.Token
-		d.mayHold = mayHold
 		d.manifest = o.Text
 		d.useEarlierSources(refusal)
 		d.sandboxErr = sandbox.Check()
@@ -152,7 +147,6 @@ func Run(ctx context.Context, o Options) error {
 			return err
 		}
 		retried = d.retried
-		mayHold = d.mayHold
 		refusal = d.refusal.after(err)
 	}
 }
@@ -208,7 +202,6 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 		d.notifier.Introduce(s.Config, &l.Status().Boot.Params)
 		d.notifier.Started(l.State(), d.editNotice)
 		err = l.Run(running)
-		d.mayHold = l.State().Holds()
 	}
 	err = d.endArchive(ctx, d.refuseSources(err))
 	if started && d.exitsCleanly(err) {
@@ -280,7 +273,6 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if err != nil {
 		return nil, err
 	}
-	d.mayHold = d.replayed.State.Holds()
 	if err := d.switchLedgerForPrices(); err != nil {
 		return nil, err
 	}

@@ -63,7 +63,7 @@ func (p inPod) awaitClearance(ctx context.Context, d *daemon) error {
 	if !exchange || d.Config.Mode != config.ModeLive || !d.known.uncleared && d.keyToClear() == "" {
 		return nil
 	}
-	retry := lease.Retry{MayHold: d.mayHold}
+	retry := lease.Retry{MayHold: d.replayed != nil && d.replayed.State.Holds()}
 	for late := after(clearancePatience); ; {
 		cleared, err := p.requestClearance(ctx, d)
 		if cleared {

@@ -34,8 +34,8 @@
 //
 // # Load on the API server
 //
-// A daemon that waits for the Lease reads it every second only while a live holder may release it,
-// and otherwise every 5 s. After a failure it backs off, unless it may have a position: see [Retry].
+// A daemon that waits for the Lease reads it every second only while a holder may release it, and
+// otherwise every 5 s. After a failure it backs off, unless it may have a position: see [Retry].
 //
 // # Limitations
 //

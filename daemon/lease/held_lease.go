@@ -2,6 +2,7 @@ package lease
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -390,14 +391,17 @@ func (h *Held) watchOnce(ctx context.Context) error {
 		return err
 	}
 	defer w.Stop()
+	// A watch begins with the current Lease. client-go reports a dropped connection as an empty watch.
+	ended := errors.New("it ended before its first event")
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case e, open := <-w.ResultChan():
 			if !open {
-				return nil
+				return ended
 			}
+			ended = nil
 			l, ok := e.Object.(*coordinationv1.Lease)
 			if !ok {
 				return apierrors.FromObject(e.Object)

@@ -97,13 +97,13 @@ func TestAcquireWaitsAgainWhenTheHolderRenews(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		cl.edit(heldBy("other/b", 6, 30))
-		time.AfterFunc(20*time.Second, func() { cl.edit(heldBy("other/b", 6, 30)) })
+		time.AfterFunc(10*time.Second, func() { cl.edit(heldBy("other/b", 6, 30)) })
 		start := time.Now()
 		h := acquire(t, options(&link{cluster: cl}, "pod"))
 		defer crash(h)
 		// A poll saw the renewal at most a second after it.
-		if took := time.Since(start); took < 55*time.Second || took > 56*time.Second {
-			t.Errorf("expected 55s to 56s, took %v", took)
+		if took := time.Since(start); took < 45*time.Second || took > 46*time.Second {
+			t.Errorf("expected 45s to 46s, took %v", took)
 		}
 	})
 }
@@ -133,9 +133,11 @@ func TestAcquireTakesALeaseSoonAfterItsRelease(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		cl.edit(heldBy("other/b", 6, 600))
-		time.AfterFunc(20*time.Second, func() { cl.edit(releasedAt(6)) })
+		time.AfterFunc(20500*time.Millisecond, func() { cl.edit(releasedAt(6)) })
 		start := time.Now()
-		defer crash(acquire(t, options(&link{cluster: cl}, "pod")))
+		o := options(&link{cluster: cl}, "pod")
+		o.MayHold = true // The holder has stopped renewing, so a flat daemon would read only every 5 s.
+		defer crash(acquire(t, o))
 		if took := time.Since(start); took < 20*time.Second || took > 21*time.Second {
 			t.Errorf("took %v, want 20s to 21s", took)
 		}

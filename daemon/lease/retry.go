@@ -50,7 +50,7 @@ func (r *Retry) Wait(ctx context.Context) bool {
 var errNoOwner = errors.New("it has no owner, so no resource needs this daemon")
 
 // Await reads the Lease until the API server responds with one that has an owner. It calls failed
-// with the cause of each other attempt. Its only error is that of ctx.
+// with the cause of each other attempt, and failed may set MayHold. Its only error is that of ctx.
 //
 // A read that times out closes its connection, and the next TLS handshake costs the server more
 // than a read. So later reads get more time, unless the daemon may have a position.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/watch"
 )
 
 // counted returns a link that counts its reads, and fails the requests for which fail returns an error.
@@ -51,6 +52,48 @@ func TestAcquireReadsLittleWhileNoReleaseCanCome(t *testing.T) {
 	}
 }
 
+func TestDaemonThatOnlyReportsReadsLittle(t *testing.T) {
+	bubble(t, func(t *testing.T, ctx context.Context) {
+		cl := newCluster()
+		holder := acquire(t, options(&link{cluster: cl}, "other"))
+		defer crash(holder)
+		go beat(ctx, holder)
+		api, reads := counted(cl, nil)
+		o := options(api, "pod")
+		o.OnlyReports = true
+		o.MayHold = true
+		ctx, cancel := context.WithTimeout(ctx, 99*time.Second)
+		defer cancel()
+		if _, err := Acquire(ctx, o); !errors.Is(err, context.DeadlineExceeded) || reads.Load() != 20 {
+			t.Errorf("expected to wait with 20 reads in 99s, found %v and %d", err, reads.Load())
+		}
+	})
+}
+
+// droppedWatches responds to each watch as client-go does if the connection is closed.
+type droppedWatches struct {
+	API
+	count *atomic.Int64
+}
+
+func (d droppedWatches) Watch(context.Context) (watch.Interface, error) {
+	d.count.Add(1)
+	return watch.NewEmptyWatch(), nil
+}
+
+func TestWatchBacksOffIfItsConnectionsAreDropped(t *testing.T) {
+	bubble(t, func(t *testing.T, ctx context.Context) {
+		api := droppedWatches{&link{cluster: newCluster()}, new(atomic.Int64)}
+		h := acquire(t, options(api, "pod"))
+		defer crash(h)
+		go beat(ctx, h)
+		time.Sleep(100 * time.Second)
+		if n := api.count.Load(); n < 8 || n > 10 {
+			t.Errorf("expected 8 to 10 watches in 100s, found %d", n)
+		}
+	})
+}
+
 func TestHandoverTakesASecondHoweverLongTheHolderStays(t *testing.T) {
 	for _, whole := range []time.Duration{3 * time.Second, 16 * time.Second, 611 * time.Second} {
 		stays := whole + 500*time.Millisecond
@@ -88,7 +131,7 @@ func TestAcquireSurvivesOneTimeout(t *testing.T) {
 }
 
 func TestAcquireBacksOffWhileItsWritesFail(t *testing.T) {
-	for mayHold, want := range map[bool][2]int64{false: {20, 36}, true: {100, 101}} {
+	for mayHold, want := range map[bool][2]int64{false: {20, 36}, true: {101, 101}} {
 		bubble(t, func(t *testing.T, ctx context.Context) {
 			api, reads := counted(newCluster(), func(_ context.Context, verb string) error {
 				if verb == "put" {
@@ -98,7 +141,7 @@ func TestAcquireBacksOffWhileItsWritesFail(t *testing.T) {
 			})
 			o := options(api, "pod")
 			o.MayHold = mayHold
-			ctx, cancel := context.WithTimeout(ctx, 100*time.Second)
+			ctx, cancel := context.WithTimeout(ctx, 100500*time.Millisecond)
 			defer cancel()
 			if _, err := Acquire(ctx, o); !errors.Is(err, context.DeadlineExceeded) {
 				t.Errorf("expected to try until the deadline, found %v", err)

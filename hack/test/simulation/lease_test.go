@@ -135,17 +135,20 @@ func TestDaemonSellsForAsLongAsItsLeaseLastsLong(t *testing.T) {
 // TestHolderRetakesItsLeaseSoonAfterAnOutage: a flat daemon backs off, but a holder can't sell until it
 // has its Lease again. One attempt takes up to 6 s.
 func TestHolderRetakesItsLeaseSoonAfterAnOutage(t *testing.T) {
-	for _, outage := range []string{"60s", "65s", "70s"} {
+	for _, events := range []string{"noapi=60s", "noapi=67s", "noapi=63s crash=clean", "noapi=70s crash=clean"} {
+		const setup = "kraken 5s cluster stop: "
 		var delay time.Duration
-		r := runWith(t, must(parse("kraken 5s cluster stop: hold want=keep wait=15s")), nil, func(w *world) {
+		r := runWith(t, must(parse(setup+"hold want=keep wait=15s")), nil, func(w *world) {
 			w.awaitRenewal()
-			w.apply(event{string(noAPI), outage})
+			for _, e := range must(parse(setup + events)).events {
+				w.apply(e)
+			}
 			w.pass(time.Until(w.until[noAPI]))
 			w.awaitRenewal()
 			delay = time.Since(w.until[noAPI])
 		})
 		if delay > 7*time.Second || r.failure != nil {
-			t.Errorf("expected the Lease within 7s after an outage of %s, found %v and %v", outage, delay, r.failure)
+			t.Errorf("%s: expected the Lease within 7s of the outage's end, found %v and %v", events, delay, r.failure)
 		}
 	}
 }
