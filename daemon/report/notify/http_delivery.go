@@ -37,9 +37,12 @@ type endpoint struct {
 	log    logr.Logger
 	// failure is the error of the last request, or "".
 	failure string
-	// undelivered is the last delivery or heartbeat if it has failed, or nil. Any goroutine may use it.
-	undelivered atomic.Pointer[failedDelivery]
+	// undelivered is shared by the agents that take turns to send a heartbeat.
+	undelivered *lastFailure
 }
+
+// lastFailure holds the last delivery or heartbeat if that has failed, and otherwise nil.
+type lastFailure = atomic.Pointer[failedDelivery]
 
 // failedDelivery is a request that has failed. address is the result of addressDigest after it.
 type failedDelivery struct {
@@ -59,7 +62,7 @@ func newEndpoint(c config.Endpoint, log logr.Logger) *endpoint {
 	client := httpx.NewClient()
 	// A redirect may turn a POST into a GET, which succeeds and delivers nothing.
 	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	return &endpoint{Endpoint: c, client: client, log: log.WithValues("to", c.Field)}
+	return &endpoint{Endpoint: c, client: client, log: log.WithValues("to", c.Field), undelivered: new(lastFailure)}
 }
 
 // request makes one request, which prepare may change first, and logs a failure.

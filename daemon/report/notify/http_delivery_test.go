@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"net/http"
@@ -12,6 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/go-logr/logr"
 	"github.com/go-logr/logr/funcr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -32,7 +34,7 @@ type service struct {
 }
 
 func (s *service) RoundTrip(r *http.Request) (*http.Response, error) {
-	body, _ := io.ReadAll(r.Body)
+	body, _ := io.ReadAll(cmp.Or[io.Reader](r.Body, http.NoBody))
 	s.bodies = append(s.bodies, strings.TrimPrefix(string(body), "test (Paper): "))
 	status := http.StatusOK
 	if len(s.responses) > 0 {
@@ -139,7 +141,7 @@ func TestHeartbeatNeedsAnAgentThatWorks(t *testing.T) {
 		"without its archive":  {with(problems{{Code: "ArchiveFailing", NeedsFix: true}}), 4},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			n := &Notifier{beats: make(chan struct{}, 100), beatTo: &config.Endpoint{}, heartbeats: &Heartbeats{}}
+			n := &Notifier{beats: make(chan struct{}, 100), beatTo: &endpoint{}, heartbeats: &Heartbeats{}}
 			for range 24 {
 				n.beat(&c.report)
 				time.Sleep(5 * time.Second)
@@ -149,6 +151,29 @@ func TestHeartbeatNeedsAnAgentThatWorks(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestHeartbeatOfOneAgentEndsTheFailureOfAnother(t *testing.T) {
+	c := configtest.New(t, config.Machine{},
+		"economics: {tradeQuantity: '1'}\nnotifications: {heartbeat: {url: 'https://ping.example/a'}}")
+	synctest.Test(t, func(t *testing.T) {
+		monitor := &service{responses: []int{refuses}}
+		shared := &Heartbeats{}
+		var agents [2]*Notifier
+		for i := range agents {
+			agents[i] = New(t.Context(), c, logr.Discard())
+			defer agents[i].Close()
+			agents[i].Share(shared, &Outages{})
+			agents[i].beatTo.client.Transport = monitor
+		}
+		for sender, wantFailure := range []bool{true, false} {
+			agents[sender].beat(&v1alpha1.Report{OracleFresh: true})
+			time.Sleep(beatInterval)
+			if got := agents[0].DeliveryFailure(); (got != "") != wantFailure {
+				t.Errorf("after the heartbeat of agent %d: expected a failure: %t, found %q", sender, wantFailure, got)
+			}
+		}
+	})
 }
 
 func TestFormats(t *testing.T) {
@@ -194,7 +219,7 @@ func TestProblemThatEndsBeforeItsWarningArrivesIsDropped(t *testing.T) {
 			n, _ := connect(t, s)
 			var p problem
 			for _, remedy := range c.remedies {
-				n.begin(&p, finding{code: "P", text: "P.", remedy: remedy}, time.Now())
+				n.begin(&p, finding{code: "P", text: "P.", remedy: remedy}, &v1alpha1.Report{}, time.Now())
 				synctest.Wait()
 			}
 			n.end(&p, time.Now())

@@ -49,7 +49,7 @@ func (r *receiver) newButtons(ctx context.Context, n Notification) *buttons {
 	b.cancel = cancel
 	b.listening.OnPanic = task.Supervisor(ctx)
 	// Use a separate endpoint, because only the receiver's goroutine may use r's.
-	e := &endpoint{Endpoint: r.Endpoint, client: r.client, log: r.log}
+	e := &endpoint{Endpoint: r.Endpoint, client: r.client, log: r.log, undelivered: new(lastFailure)}
 	b.listening.Go(func() {
 		for open.Err() == nil {
 			if pressed, ok := b.listen(open, e); ok {

@@ -19,6 +19,10 @@ func TestNoFaultGetsAnAllClearOrHidesWhileItLasts(t *testing.T) {
 		}
 		return r
 	}
+	suspects := func(code string, r v1alpha1.Report) v1alpha1.Report {
+		r.Suspected = []string{code}
+		return r
+	}
 	// Each report lasts for two minutes.
 	for name, c := range map[string]struct {
 		reports []v1alpha1.Report
@@ -38,6 +42,14 @@ func TestNoFaultGetsAnAllClearOrHidesWhileItLasts(t *testing.T) {
 		"a slow exchange fails": {
 			[]v1alpha1.Report{listed("VenueSlow"), listed("VenueUnavailable"), listed("VenueSlow"), {}},
 			[]string{"problem VenueSlow", "problem VenueUnavailable", "resolved VenueUnavailable"},
+		},
+		"a receiver fails before the candles are missed": {
+			[]v1alpha1.Report{suspects("NoCandles", listed("NotNotifying")), listed("NotNotifying", "NoCandles"), {}},
+			[]string{"problem NoCandles", "resolved NoCandles"},
+		},
+		"a receiver still fails after a suspicion": {
+			[]v1alpha1.Report{suspects("NoCandles", listed("NotNotifying")), listed("NotNotifying")},
+			[]string{"problem NotNotifying"},
 		},
 		"a strategy fails at a slow exchange": {
 			[]v1alpha1.Report{listed("VenueSlow"), listed("VenueSlow", "StrategyDown")},
