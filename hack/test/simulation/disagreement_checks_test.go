@@ -250,10 +250,11 @@ func (d *disagreement) judgeStatus() {
 	}
 }
 
-// judgeKeyMessages allows a wrong key one message from each process, and no other problem.
+// judgeKeyMessages allows a wrong key one message from each process, and no other problem. Only a sale
+// that the key holds up has a message of its own, because no cause may hide a failing sale.
 func (d *disagreement) judgeKeyMessages() {
 	problems := slices.DeleteFunc(slices.Clone(d.owner.events[d.eventsAtWrongKey:]), func(event string) bool {
-		return !strings.HasPrefix(event, "problem:")
+		return !strings.HasPrefix(event, "problem:") || event == "problem:ExitPending"
 	})
 	const want = "problem:" + anotherAccount
 	processes := 1 + d.starts - d.startsAtWrongKey
