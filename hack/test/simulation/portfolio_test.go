@@ -197,10 +197,12 @@ func TestMaxDailyBuysCountsForTheKey(t *testing.T) {
 	}
 }
 
-// The searches for the orders in flight can't be shared, so this is the slowest case of one key.
+// The searches for the orders in flight can't be shared, so this is the slowest case of one key. Each
+// market needs up to two searches, and the rate limit allows one in about 12 s. The time depends on the
+// order in which the markets get their turn, and was between 41 and 108 s in 120 runs.
 func TestKrakenSellsAfterAKillDuringTheExitsLong(t *testing.T) {
 	tier.Long(t)
-	limits := map[keying]time.Duration{{venue: "kraken"}: 30 * time.Second, oneKrakenKey: 90 * time.Second}
+	limits := map[keying]time.Duration{{venue: "kraken"}: 30 * time.Second, oneKrakenKey: 150 * time.Second}
 	for k, limit := range limits {
 		runPortfolio(t, k, func(a *portfolioWorld) {
 			a.start(fourCoins...)
