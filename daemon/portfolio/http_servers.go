@@ -49,6 +49,9 @@ func (p *plan) serve(
 	}, nil
 }
 
+// pathOf returns the path /NAME of an agent. It omits metadata.namespace, as the agent's folder does.
+func pathOf(m *agent.Member) string { return "/" + m.Config.Resource.Name }
+
 func (p *plan) mountDashboards(l *httpx.Listener) http.Handler {
 	mux := http.NewServeMux()
 	var shown []dashboard.Member
@@ -56,7 +59,7 @@ func (p *plan) mountDashboards(l *httpx.Listener) http.Handler {
 	for _, m := range p.members {
 		agents = append(agents, state.Of(m.Config))
 		command.Revoke(m.Config.Paths.StateDir)
-		m.Dashboard = &httpx.Mount{Listener: l, Path: "/" + m.Config.Name}
+		m.Dashboard = &httpx.Mount{Listener: l, Path: pathOf(m)}
 		mux.Handle(m.Dashboard.Path+"/", m.Dashboard)
 		shown = append(shown, dashboard.Member{Path: m.Dashboard.Path, Status: m.Status, Page: m.Page})
 	}

@@ -32,7 +32,7 @@ func (p *plan) mountInboxes(l *httpx.Listener, log logr.Logger) http.Handler {
 	root := p.rootInbox()
 	for _, m := range p.members {
 		if hasInbox(m) {
-			m.Inbox = &httpx.Mount{Listener: l, Path: "/" + m.Config.Name}
+			m.Inbox = &httpx.Mount{Listener: l, Path: pathOf(m)}
 			m.InboxAtRoot = m == root
 			mux.Handle(m.Inbox.Path, m.Inbox)
 			mux.Handle(m.Inbox.Path+"/", m.Inbox)

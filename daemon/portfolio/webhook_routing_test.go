@@ -54,7 +54,7 @@ func TestProposalReachesOnlyTheAgentThatItIsFor(t *testing.T) {
 			got := ""
 			for _, m := range p.members {
 				defer m.Inbox.Attach(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-					got = fmt.Sprint(m.Config.Name, " ", r.URL.Path)
+					got = fmt.Sprint(m.Config.Resource.Name, " ", r.URL.Path)
 				}))()
 			}
 			request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, c.path, nil)
@@ -70,7 +70,8 @@ func TestProposalReachesOnlyTheAgentThatItIsFor(t *testing.T) {
 // memberAfter returns an agent with an inbox, whose last run has recorded last.
 func memberAfter(t *testing.T, name string, last state.Daemon) *agent.Member {
 	t.Helper()
-	c := &config.Config{Name: name, Resource: &v1alpha1.TauDaemon{}}
+	c := &config.Config{Name: "trading/" + name, Resource: &v1alpha1.TauDaemon{}}
+	c.Resource.Name = name
 	c.Strategy.Inbox = &config.Inbox{}
 	c.Paths.StateDir = t.TempDir()
 	a := state.Of(c)

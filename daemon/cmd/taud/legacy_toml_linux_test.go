@@ -160,6 +160,16 @@ words = ["KEY"]`, "KEY", secret))
 	h.expect("check", 2, "walet: unknown key")
 }
 
+func TestManifestWithANamespaceHasAStatusOnAHost(t *testing.T) {
+	h := host{t, t.TempDir()}
+	t.Setenv("TAUD_CONFIG", "agent.yaml")
+	t.Chdir(h.dir)
+	manifest := configtest.Admitted(fastSpec, "tick: {interval: 50ms, deadline: 10s}")
+	put(t, h.dir, "agent.yaml", strings.Replace(manifest, "  name: test\n", "  name: test\n  namespace: trading\n", 1))
+	h.runUntil("status", "test, paper, simulated prices: Running")
+	h.expect("ledger show --limit 1 --json", 0, `"name":"trading/test"`)
+}
+
 func TestSimulatedAndRealPricesHaveTheirOwnLedgers(t *testing.T) {
 	h := host{t, t.TempDir()}
 	t.Setenv("TAUD_CONFIG", "agent.yaml")
