@@ -284,7 +284,7 @@ func probe(path string, period, failures int32) *applycore.ProbeApplyConfigurati
 // Default requests and memory limit of the daemon's container.
 const (
 	ownCPU          = "20m"
-	ownMemory       = 64 << 20 // a paper agent was measured at 39 MiB resident
+	ownMemory       = 64 << 20 // a paper agent has 14 MiB of its own, and shares 36 MiB with other pods
 	ownMemoryAtMost = 128 << 20
 )
 
