@@ -94,6 +94,31 @@ func TestWatchBacksOffIfItsConnectionsAreDropped(t *testing.T) {
 	})
 }
 
+// shortWatches ends each watch after its first event, as a proxy with a short timeout does.
+type shortWatches droppedWatches
+
+func (s shortWatches) Watch(ctx context.Context) (watch.Interface, error) {
+	s.count.Add(1)
+	l, err := s.Get(ctx)
+	w := watch.NewFakeWithChanSize(1, false)
+	w.Add(l)
+	w.Stop()
+	return w, err
+}
+
+func TestWatchThatHasWorkedIsRenewedAfterASecond(t *testing.T) {
+	bubble(t, func(t *testing.T, ctx context.Context) {
+		api := shortWatches{&link{cluster: newCluster()}, new(atomic.Int64)}
+		h := acquire(t, options(api, "pod"))
+		defer crash(h)
+		go beat(ctx, h)
+		time.Sleep(20500 * time.Millisecond)
+		if n := api.count.Load(); n != 21 {
+			t.Errorf("expected 21 watches in 20.5s, found %d", n)
+		}
+	})
+}
+
 func TestHandoverTakesASecondHoweverLongTheHolderStays(t *testing.T) {
 	for _, whole := range []time.Duration{3 * time.Second, 16 * time.Second, 611 * time.Second} {
 		stays := whole + 500*time.Millisecond
