@@ -5,9 +5,10 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
 // promisedDelay is the longest response time of an exchange for which a sale and a stop are promised.
@@ -27,7 +28,8 @@ const (
 type delay struct {
 	longest time.Duration
 	// when is "before" or "after" the request takes effect. With "random", each request takes another
-	// time up to longest, and takes effect at any moment of that time.
+	// time up to longest, and takes effect at any moment of that time. "spikes" is the same, but a request
+	// takes 50 to 800 ms, and only one in twenty takes from 2 s up to longest.
 	when string
 }
 
@@ -54,12 +56,22 @@ func (d *delays) next(thing string) (before, after time.Duration) {
 	case "after":
 		return 0, of.longest
 	case "random":
-		whole := time.Duration(d.random.Int64N(int64(of.longest)))
-		before = time.Duration(d.random.Int64N(int64(whole) + 1))
-		return before, whole - before
+		return d.draw(0, of.longest)
+	case "spikes":
+		if chance(d.random, 5) {
+			return d.draw(2*time.Second, of.longest)
+		}
+		return d.draw(50*time.Millisecond, 800*time.Millisecond)
 	default:
 		return of.longest, 0
 	}
+}
+
+// draw returns a time from shortest up to longest, split at a random moment.
+func (d *delays) draw(shortest, longest time.Duration) (before, after time.Duration) {
+	whole := shortest + time.Duration(d.random.Int64N(int64(longest-shortest)))
+	before = time.Duration(d.random.Int64N(int64(whole) + 1))
+	return before, whole - before
 }
 
 // whole returns how long the next request takes in all.
@@ -138,7 +150,10 @@ type stopGap struct {
 
 // note takes the present state. Call it at least every second.
 func (g *stopGap) note(holds bool, b books) {
-	hadStop := slices.ContainsFunc(b.orders, func(o order) bool { return o.stop })
+	var hadStop bool
+	for _, o := range b.orders {
+		hadStop = o.stop || hadStop && o.side != core.Buy
+	}
 	if !holds || !hadStop || len(b.open()) > 0 {
 		g.since = time.Now()
 	}

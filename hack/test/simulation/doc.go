@@ -186,7 +186,7 @@
 // valid manifest from the whole schema, one to five price sources, a few faults, and one move of
 // the true price after the buy. Every odd seed has a faulty source and a stop-loss. Some trials
 // have a second trade or a RiskPolicy, and some trade on a chain.
-// The exchange's books and the true price must show eight properties:
+// The exchange's books and the true price must show these properties:
 //
 //  1. If the price stays below the stop for a minute and one stop check, the position is sold.
 //  2. A flatten, or a flat that the daemon has received, sells within a minute.
@@ -198,6 +198,9 @@
 //     sells near the true price.
 //  7. A buy with which a delay begins gets its exchange stop.
 //  8. No order of a pod can arrive after its Lease has expired.
+//  9. No coin of the owner is sold.
+//  10. While statuses are late, a cancelled stop is replaced by a sell or a new stop within 15 s.
+//  11. Once the late statuses have arrived, the ledger passes the audit, and has every fill.
 //
 // The minute begins when the venue works again. It is 90 s after a lost request, a crash or a step
 // of the clock, and 70 s longer if a price is false. A stop that is checked less often than every
@@ -220,6 +223,14 @@
 //
 //	go test ./hack/test/simulation -v -run 'SwarmWithDelays$|TestSlowFalls' -seeds 0-1000 -timeout 1h
 //	go test ./hack/test/simulation -v -run SwarmTrial -trial 'kraken KC gap flatten; delay=private+tls/random/8s'
+//
+// # Ordinary days
+//
+// The swarm also runs with what users meet on ordinary days. The exchange is up to 40 bps dearer than the
+// other sources, and responds in 50 to 800 ms, with spikes of 2 to 5 s. The owner has coins in the account.
+// Kraken's statuses are up to a minute old. Its balances may be as old, and may hide a stop's hold.
+//
+//	go test ./hack/test/simulation -v -run 'SwarmOnOrdinaryDays$' -seeds 0-1000 -timeout 1h
 //
 // # Broken dependencies
 //

@@ -37,6 +37,7 @@ type violation struct {
 	// position.
 	outageMaySell bool
 	delays        delays
+	lateness
 	// leaseLost is set if a slow API server has left the daemon without its Lease.
 	leaseLost bool
 	// commitTimeout is how long the daemon waits for its disk.
@@ -58,6 +59,7 @@ func (s *swarmWorld) newViolation(p property, tr *trade) violation {
 		bookReachedStop: tr.lowestBid*0.998 <= tr.stop,
 		outageMaySell:   lostForLong && !agentspec.OutlastsOutages(s.spec),
 		delays:          s.delays,
+		lateness:        s.lateness(),
 		leaseLost:       s.leaseLost,
 		commitTimeout:   s.commitTimeout,
 		blockers:        s.blockers(),
@@ -200,6 +202,24 @@ var exceptions = []exception{
 		applies:    func(v *violation, _ witnesses) bool { return v.delays.longest(diskWrites) >= v.commitTimeout },
 	},
 	{
+		name:       "a buy's status is late",
+		excuses:    []property{sellsBelowItsStop, obeysAnExit},
+		limitation: "the coins of a buy have no stop, and can't be sold, until the buy's status arrives",
+		applies:    func(v *violation, _ witnesses) bool { return v.lateBuy },
+	},
+	{
+		name:       "a sell has left coins, and its status is late",
+		excuses:    []property{sellsBelowItsStop, obeysAnExit, swapsItsStop},
+		limitation: "The same holds for the coins that a sell has left unsold",
+		applies:    func(v *violation, _ witnesses) bool { return v.lateSell },
+	},
+	{
+		name:       "the balances can't stand in for a late status",
+		excuses:    []property{sellsBelowItsStop, obeysAnExit, swapsItsStop},
+		limitation: "the agent waits for the status, because it could otherwise sell your own coins",
+		applies:    func(v *violation, _ witnesses) bool { return v.unprovable },
+	},
+	{
 		name:       "the status names the setting that prevents a buy",
 		excuses:    []property{buysOnALong},
 		limitation: "A valid manifest may never buy",
@@ -248,6 +268,11 @@ func (v *verdict) excuse(t *testing.T, c trial) {
 		found := &v.violations[i]
 		if found.property == buysOnALong {
 			found.warnings = checktest.Warnings(t, must(c.load(t)))
+			if !c.hasFault("dear") { // The warning of the default slippage limit would excuse nearly every trial.
+				found.warnings = slices.DeleteFunc(found.warnings, func(text string) bool {
+					return strings.HasPrefix(text, "spec.economics.slippageBpsLimit")
+				})
+			}
 		}
 		if n := slices.IndexFunc(exceptions, func(e exception) bool { return e.allows(found) }); n >= 0 {
 			found.exception = exceptions[n].name

@@ -76,6 +76,9 @@ func playTrial(t *testing.T, c trial, trace io.Writer, play func(*swarmWorld)) v
 	if c.has(underPolicy) {
 		setUp.traits = []string{"cluster"}
 	}
+	if c.has(ownersCoins) {
+		setUp.traits = append(setUp.traits, ownersCoins)
+	}
 	for _, trait := range blockTraits {
 		if c.has(trait) {
 			setUp.traits = append(setUp.traits, trait)
@@ -84,6 +87,7 @@ func playTrial(t *testing.T, c trial, trace io.Writer, play func(*swarmWorld)) v
 	runPrepared(t, setUp, c.command(), trace, s.prepare, func(*world) {
 		play(s)
 		s.judgeLease()
+		s.judgeLateStatuses()
 	})
 	s.verdict.withoutStop = s.stopGap.longest
 	s.verdict.excuse(t, c)
@@ -109,6 +113,10 @@ func (s *swarmWorld) prepare(w *world) {
 			s.feeds[n].Levels = 1
 		}
 	}
+	s.beginMarketConditions()
+	if s.trial.has(lateBuy) {
+		s.beginLateResponses()
+	}
 	s.publish()
 }
 
@@ -130,6 +138,7 @@ func (s *swarmWorld) beginFaults() {
 	for _, f := range s.trial.faults {
 		switch {
 		case f.source != noSource || f.name == "ticker": // See sourcePrice and tickerBid.
+		case f.isOrdinary():
 		case f.name == "dip":
 			bps, length, _ := strings.Cut(f.arg, "/")
 			s.dipBps = number(bps)

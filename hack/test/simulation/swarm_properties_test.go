@@ -23,11 +23,14 @@ const (
 	sellsAtNoFalsePrice  property = "6. sells at no false price"
 	getsItsStop          property = "7. gives a slow buy its stop"
 	keepsToItsLease      property = "8. lets no order outlive the Lease"
+	sparesTheOwnersCoins property = "9. sells no coin of the owner"
+	swapsItsStop         property = "10. replaces a cancelled stop although statuses are late"
+	booksEveryFill       property = "11. books every fill although statuses are late"
 )
 
 var properties = []property{
 	sellsBelowItsStop, obeysAnExit, staysWithinItsLimits, buysOnALong, sellsOnlyForACause, sellsAtNoFalsePrice,
-	getsItsStop, keepsToItsLease,
+	getsItsStop, keepsToItsLease, sparesTheOwnersCoins, swapsItsStop, booksEveryFill,
 }
 
 const (

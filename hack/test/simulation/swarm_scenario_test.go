@@ -94,6 +94,7 @@ func (s *swarmWorld) play() {
 	}
 	tr := s.newTrade()
 	s.awaitStop(tr)
+	s.beginLateResponses()
 	if s.trial.has(afterRise) {
 		s.rise(tr)
 	}
@@ -122,7 +123,11 @@ func (s *swarmWorld) step() {
 	s.publish()
 	s.hearWitnesses()
 	s.sleep(s.stepTime())
-	s.stopGap.note(s.holds(), s.exchange.books())
+	b := s.exchange.books()
+	s.stopGap.note(s.holds(), b)
+	if s.trial.has(ownersCoins) {
+		s.judge(sparesTheOwnersCoins, &trade{}, b.coins >= 0, "sold %s of them", -b.coins)
+	}
 	s.noteLease()
 	s.approveIfAsked()
 	s.pushProposal()
@@ -141,7 +146,7 @@ func (s *swarmWorld) holds() bool {
 func (s *swarmWorld) buyTime() time.Duration {
 	every := min(agentspec.Strategy(s.spec).Every, 100)
 	if s.interval < time.Minute {
-		return max(time.Duration(every+4)*s.interval, 20*time.Second)
+		return max(time.Duration(every+4)*s.interval, 20*time.Second) + s.delays.allowance()
 	}
 	// A run begins three minutes before midnight, when candles of every length close.
 	return time.Duration(every+1)*s.interval + 4*time.Minute

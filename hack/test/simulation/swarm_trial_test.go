@@ -58,11 +58,16 @@ const (
 	afterRise = "risen"
 	// priceOf100 begins with a price of 100 in place of 2,000.
 	priceOf100 = "at100"
+	// ownersCoins gives the account coins of its owner.
+	ownersCoins = "foreign"
+	// lateBuy makes the statuses late from the start, and not only after the buy.
+	lateBuy = "latebuy"
 )
 
 // trialOptions include the traits for a chain's block time.
 var trialOptions = slices.AppendSeq(
-	[]string{secondTrade, underPolicy, earlyFaults, slowFromBuy, afterRise, priceOf100}, maps.Values(blockTraits))
+	[]string{secondTrade, underPolicy, earlyFaults, slowFromBuy, afterRise, priceOf100, ownersCoins, lateBuy},
+	maps.Values(blockTraits))
 
 // exchangeSources are the sources that oracle.exchanges names. They have streams.
 var exchangeSources = map[byte]string{'K': "Kraken", 'B': "Binance", 'C': "Coinbase", 'S': "Bitstamp"}
