@@ -107,7 +107,8 @@ func (e evidence) heldCoins() preflight.Check {
 	if len(bodies) == 0 {
 		return assumption(preflight.Unknown, "no balance was read next to a stop, to see if its coins are on hold")
 	}
-	return assumption(preflight.Warn, "what Kraken had on hold was not the stop's amount; the agent works either way")
+	return assumption(preflight.Warn, "Kraken does not show the coins of a stop as on hold; if Kraken reports a "+
+		"cancel late, and the account has other coins of this kind, a sale must wait for that report")
 }
 
 func (e evidence) lockedSell() preflight.Check {

@@ -86,7 +86,7 @@ func TestRehearsalReportsTheAssumptions(t *testing.T) {
 		{"kraken", func(r *rig) {
 			r.kraken.Change(func(rules *krakentest.Rules) { rules.FeeInCoins = true })
 			r.set(change{"plan", "Balance", `"hold_trade":"[^"]*"`, `"hold_trade":"0"`})
-		}, []string{"ok Kraken took a fee in coins", "warning what Kraken had on hold"}},
+		}, []string{"ok Kraken took a fee in coins", "warning Kraken does not show the coins of a stop as on hold"}},
 		{"kraken", func(r *rig) {
 			r.kraken.Fail(krakentest.Fault{Method: "OpenOrders", Errors: []string{"EAPI:Rate limit exceeded"}})
 		}, []string{"send us the transcript (it shows the account's whole balance"}},

@@ -13,7 +13,8 @@ import (
 
 // This file finds the sales of core/reconcile_manual_sale.go. The venue's list may lag or fail. So neither a short
 // total balance nor a rejected order is an anomaly until a list is venue.ListsLag newer than the
-// shortfall, or salePatience has passed. Orders are still tried meanwhile.
+// shortfall, or salePatience has passed. After a late status, only the patience counts. Orders are still
+// tried meanwhile.
 
 const (
 	salePatience = 2 * time.Minute
@@ -69,7 +70,7 @@ func (e *Executor) BookSales(ctx context.Context, a *core.Account) error {
 		return nil
 	}
 	w.listAt = max(w.listAt, w.changed+venue.ListsLag)
-	w.conclusive = now >= w.changed+venue.ListsLag
+	w.conclusive = now >= w.changed+venue.ListsLag && !e.State.Covered.StatusesAreLate()
 	for _, sale := range sales {
 		if sale.Qty > e.State.Position.Qty { // an earlier sale has paid its fee in coins
 			break

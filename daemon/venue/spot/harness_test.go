@@ -41,6 +41,8 @@ type exchange struct {
 	list   []spot.OrderReport
 	// ignoresCancel keeps the report open after a cancel.
 	ignoresCancel bool
+	// removal is what CancelOrder returns.
+	removal *spot.OrderReport
 	// findTakes is how long the response of Find travels.
 	findTakes time.Duration
 	// fails holds the error of a method, by its name.
@@ -151,7 +153,7 @@ func (x *exchange) CancelOrder(context.Context, string) (*spot.OrderReport, *spo
 			x.report.State = spot.Closed
 		}
 	}
-	return nil, err
+	return x.removal, err
 }
 
 // order has a new client order ID, and expires in 5 s.

@@ -21,7 +21,9 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) (result venue.OrderSta
 	isStop := v.stop.id == o.ID
 	o.Urgent = o.Urgent || isStop && v.stop.suspect
 	switch {
-	case v.cancelAccepted(o), isExit(o) && v.live.id == o.ID:
+	case v.cancelAccepted(o):
+		return v.statusAfterCancel(ctx, o, Unguarded)
+	case isExit(o) && v.live.id == o.ID:
 		return v.status(ctx, o, Unguarded)
 	case isStop && !o.Urgent && venue.Within(v.now(), v.stop.restingAt, v.timing.StopAge):
 		return venue.OrderStatus{Result: core.Pending, Reason: stillOpen}

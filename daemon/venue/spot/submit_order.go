@@ -24,9 +24,13 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) (result venue.OrderStatus
 	}
 	v.sent = append(v.sent[max(len(v.sent)+1-remembered, 0):], t)
 	r, err := v.driver.Place(ctx, t)
+	if err != nil && err.Kind == NoFunds && o.Side == core.Sell {
+		v.repeatCancel(ctx)
+	}
 	if err != nil {
 		return v.track(o, v.retryStop(o, v.failed(ctx, o, t, err)))
 	}
+	v.presumedRemoved = ""
 	v.stopsRejectedSince = time.Time{}
 	// An exchange that shows a new stop with other terms would otherwise have it replaced without end.
 	v.sent[len(v.sent)-1] = r.shown(t)
@@ -72,7 +76,8 @@ func (v *Venue) prepare(ctx context.Context, o venue.Order) (t Terms, denial *ve
 		return t, new(dust(o, fmt.Sprintf("below the exchange's quantity step of %s", m.Lot.Step)))
 	}
 	t, err := m.fit(o)
-	if err == nil && o.Side == core.Buy {
+	// A buy that is too late to be sent is tried again, so it must not use up the key's daily amount.
+	if err == nil && o.Side == core.Buy && expires.Sub(v.now()) >= v.timing.MinLife {
 		err = v.spend(ctx, o)
 	}
 	if err != nil {

@@ -288,6 +288,9 @@ func TestDailyLimitOfTheKeyCountsTheListedBuys(t *testing.T) {
 			x.budget = account.SpendLimit()
 			x.restart()
 			x.list = []spot.OrderReport{c.listed}
+			tooLate := x.buy()
+			tooLate.Expires = x.wall().Add(999 * ms).UnixMilli()
+			x.equal("a buy that is never sent counts for nothing", true, x.do(tooLate, core.Rejected).Transient)
 			x.do(x.buy(), c.want)
 			x.do(x.sell(), core.Pending)
 		})

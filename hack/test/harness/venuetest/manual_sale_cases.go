@@ -52,6 +52,9 @@ var handCases = []struct {
 	{steps: "0.5 1s cancel 15s guarded 1m", own: "1", ownLeft: "0.5", position: "0.1"},
 	{steps: "cancel empty 40s heal guarded", position: "0.1"},
 
+	// A cancel that is confirmed in error traps no position.
+	{steps: "ignore-cancel flatten 20s", position: "0"},
+
 	// flatten --keep-coins ends the position, and no later fall sells the owner's coins.
 	{steps: "keep fall 30s", ownLeft: "0.1", position: "0", ownSale: true},
 	{steps: "rise tick 1m keep tick fall 30s", own: "1", ownLeft: "1.1", position: "0", ownSale: true},
