@@ -34,7 +34,7 @@ func (a *Auditor) tick(rec *ledger.Record, t *tickRecord) (*books, error) {
 	a.noteSignals(t, rec.UnixMilli)
 	a.shrinkRemainder(t)
 	if err := a.bookShortfall(t.Facts.Rounding); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("facts.%w", err)
 	}
 	if err := cmp.Or(a.checkPosition(t.Position), t.checkPrice(), a.checkStop(t)); err != nil {
 		return nil, err
@@ -87,6 +87,9 @@ func (a *Auditor) shrinkRemainder(t *tickRecord) {
 func (a *Auditor) step(rec *ledger.Record, s *stepRecord) (*books, error) {
 	if s.Act != nil && s.Act.Side != sell {
 		return nil, fmt.Errorf("act.side: expected only sells between ticks, found %q", s.Act.Side)
+	}
+	if err := a.bookShortfall(s.Rounding); err != nil {
+		return nil, err
 	}
 	if s.Act != nil && s.Act.Trigger.positive() {
 		if err := a.checkNewStop(s.Act, s.Price); err != nil {
@@ -355,13 +358,13 @@ func (a *Auditor) bookPrecision(side string) error {
 	return nil
 }
 
-// bookShortfall books coins that a tick found missing from the account, and attributed to the
-// venue's rounding.
+// bookShortfall books coins that a tick or a step found missing from the account, and attributed to
+// the venue's rounding.
 func (a *Auditor) bookShortfall(qty number) error {
 	switch unit := a.own.Precision.dust(); {
 	case qty.isZero():
-	case qty.below(zero) || !qty.below(unit):
-		return fmt.Errorf("facts.rounding: expected less than the venue's precision of %s, found %s", unit, qty)
+	case qty.below(zero) || qty.above(unit):
+		return fmt.Errorf("rounding: expected at most the venue's precision of %s, found %s", unit, qty)
 	case qty.below(a.own.Position.Qty):
 		a.shrink(qty)
 	default:

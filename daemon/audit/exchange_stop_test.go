@@ -46,6 +46,8 @@ func TestWrongExchangeStopFailsTheAudit(t *testing.T) {
 	for _, c := range []struct{ name, pattern, replacement, want string }{
 		{"half of the position", `"side":"sell","qty":"4"`, `"side":"sell","qty":"2"`, "position of 4, found 2"},
 		{"a trigger 1.9 % too low", `"trigger":"97"`, `"trigger":"95.157"`, "which is 97, found 95.157"},
+		{"coins vanish as rounding", `("position":"4"),("act":\{"side":"sell")`, `$1,"rounding":"0.1",$2`,
+			"rounding: expected at most the venue's precision"},
 		{"a trigger too high", `"trigger":"97"`, `"trigger":"98"`, "which is 97, found 98"},
 		{"the drawdown limit is ignored", `"max_drawdown_bps":\d+`, `"max_drawdown_bps":40`, "which is 99, found 97"},
 		{"it does not trail", `"loss_bps":300`, `"trailing_bps":300`, "at 100.88, found one for 4 at 97"},

@@ -197,11 +197,11 @@ type tickRecord struct {
 }
 
 type stepRecord struct {
-	Obs          struct{ Reading reading }
-	Price        number
-	Exit, Cancel string
-	Act          *order
-	Books        *books
+	Obs             struct{ Reading reading }
+	Price, Rounding number
+	Exit, Cancel    string
+	Act             *order
+	Books           *books
 }
 
 type outcomeRecord struct {
