@@ -163,6 +163,7 @@ func (l *PendingLong) takeOverRequest(older *PendingLong) {
 	l.Phase = AwaitingApproval
 	l.Due = false
 	l.Missed = older.Missed
+	l.Missed.HighestAsk = 0
 	l.Why = older.Why
 	l.Size = lowestSet(l.Size, older.Size)
 	l.Amount = lowestSet(l.Amount, older.Amount)

@@ -95,6 +95,7 @@ var reasons = map[reason.Code]string{
 	reason.AwaitingPrice:     "the buy signal waits for its price",
 	reason.LongExpired:       "the buy signal has expired",
 	reason.NotFilled:         "three buy orders in a row did not fill",
+	reason.PriceRoseTooFar:   "its first buy order did not fill, and the price has since risen by more than 1 %",
 	reason.LongWithdrawn:     "the strategy has withdrawn its buy signal",
 	reason.NewerLong:         "a newer buy signal has replaced it",
 	reason.FellThroughStop:   "the price fell to the buy signal's own stop price",

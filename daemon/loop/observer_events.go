@@ -191,6 +191,8 @@ type MissedBuy struct {
 	Limit fixed.Value
 	// Ask is the venue's own ask when the signal was given up, or 0 if that is unknown.
 	Ask fixed.Value
+	// PriceRose is true if the signal was given up because the price has risen since its first try.
+	PriceRose bool
 }
 
 // missedBuy returns the signal that this tick gave up, with the venue's ask. Call it
@@ -201,7 +203,8 @@ func (l *Loop) missedBuy(ctx context.Context) (missed MissedBuy) {
 		return missed
 	}
 	expired := w.Ended == reason.LongExpired && !l.decision.Facts.WantsEntry()
-	if !expired && w.Ended != reason.NotFilled {
+	missed.PriceRose = w.Ended == reason.PriceRoseTooFar
+	if !expired && !missed.PriceRose && w.Ended != reason.NotFilled {
 		return missed
 	}
 	missed.Tries = w.Missed.Tries

@@ -124,6 +124,12 @@ func (r *rechecker) recovers() bool {
 	return (afterAnomaly || s.ResetsAfterUnfilledBuy()) && !s.Quarantine.Manual && r.idle()
 }
 
+// onlyResets reports whether nothing but the kernel's reset after an unfilled buy delays a flat agent.
+func (r *rechecker) onlyResets() bool {
+	healthy := !r.state.Quarantine.Active && r.state.Echo.Left == 0
+	return healthy && (r.faults &^ recovering).faultFree() && r.idle()
+}
+
 // candlesWait reports whether new candles are withheld from the strategy until the last tick's
 // transient problems end.
 func (r *rechecker) candlesWait() bool {

@@ -21,6 +21,10 @@ import (
 var loosens = regexp.MustCompile(`(?i)\b(raise|increase|loosen|relax|widen|disable|unset|turn off|set a new)\b|` +
 	`\b(set|lower|remove|change|edit) (spec|risk|economics|oracle|quarantine)\.`)
 
+// passingFault matches the blocks that deny no long at once.
+var passingFault = regexp.MustCompile(
+	`^(StalePrices|BalancesUnknown|MarketClosed|Reconciling|LeaseAtRisk|AnomalyDetected|FailureEcho|Warning)$`)
+
 func TestNoReasonAdvisesAModelToLoosenALimit(t *testing.T) {
 	r := newRig(t, "risk: {maxLossPerDay: '30', maxTotalLoss: '150'}")
 	source, err := os.ReadFile("../core/reason/reason.go")
@@ -52,8 +56,20 @@ func TestNoReasonAdvisesAModelToLoosenALimit(t *testing.T) {
 		r.call("get_status", `{}`, match[1], "Do not try to change", `"code":"Broken"`, `"healthy":false`)
 		r.call("explain_tick", `{}`)
 		r.call("get_proposal", fmt.Sprintf(`{"id": %q}`, code), `"outcome"`)
-		r.call("propose", `{"want": "long", "id": "new", "why": "a test"}`, `"outcome":"denied"`, match[1])
+		if !passingFault.MatchString(match[1]) {
+			r.call("propose", `{"want": "long", "id": "new", "why": "a test"}`, `"outcome":"denied"`, match[1])
+		}
 	}
+}
+
+func TestLongIsNotDeniedForAFaultThatHasPassed(t *testing.T) {
+	r := newRig(t)
+	r.tick(1)
+	s := *r.status.Load()
+	s.Report = s.Report.DeepCopy()
+	s.Report.Blocks = []v1alpha1.Block{{Code: string(reason.BalancesUnknown), Kind: v1alpha1.BlockLimit}}
+	r.status.Store(&s)
+	r.decide("long", "a", `"outcome":"ordered"`)
 }
 
 func TestKnownDenialNeedsNoTickAndNeverBuysLater(t *testing.T) {

@@ -97,6 +97,8 @@ func TestMissedBuyIsAnnouncedWithoutAFlood(t *testing.T) {
 		{quietTime, "exec", "0", thrice, []string{gaveUp + advice}},
 		{quietTime, "inbox", "0", loop.MissedBuy{Tries: 1},
 			[]string{"Gave up a buy after one try, and bought nothing. No order reached the exchange."}},
+		{quietTime, "inbox", "0", loop.MissedBuy{Tries: 1, PriceRose: true}, []string{"Gave up a buy after one try, " +
+			"and bought nothing. The price has risen by more than 1 % since the first try. No order reached the exchange."}},
 	} {
 		e := loop.TickEvent{RunStatus: loop.RunStatus{State: new(held(step.held)), Boot: &core.Boot{}}}
 		e.MissedBuy = step.missed

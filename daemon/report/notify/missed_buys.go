@@ -79,6 +79,9 @@ func (n *Notifier) announceMissedBuy(e *loop.TickEvent, now time.Time) {
 	if missed.Tries == 1 {
 		text = "Gave up a buy after one try, and bought nothing."
 	}
+	if missed.PriceRose {
+		text += " The price has risen by more than 1 % since the first try."
+	}
 	if missed.Limit == 0 && e.Boot.Params.Pool { // A chain's reasons quote nobody.
 		why := explain.WithDetail("no transaction was mined", n.lastBuyEnd)
 		n.post(Notification{Event: BuyMissed, Text: text + " " + explain.Sentences(why)})
