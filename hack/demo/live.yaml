@@ -21,7 +21,7 @@ spec:
   market: ETH/USD
   strategy:
     program: {command: [python3, stubborn.py], image: "python:3.13-slim", configMapRef: {name: stubborn}}
-  economics: {capital: "3000", tradeQuantity: "2", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 20}
+  economics: {capital: "3000", tradeQuantity: "2", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 50}
   risk: {maxLossPerDay: "90", maxTotalLoss: "450", maxDrawdownBps: 1500, stopLossBps: 300}
   tick: {interval: 1s, deadline: 5s}
   oracle:

@@ -7,7 +7,7 @@ spec:
   market: ETH/USDT
   tick: {interval: 1h}
   oracle: {exchanges: [Binance, Kraken, Coinbase]}
-  economics: {capital: "1000", tradeQuantity: "0.1", feeBpsBuy: 10, feeBpsSell: 10, slippageBpsLimit: 20}
+  economics: {capital: "1000", tradeQuantity: "0.1", feeBpsBuy: 10, feeBpsSell: 10, slippageBpsLimit: 50}
   risk: {maxLossPerDay: "30", maxTotalLoss: "150", maxDrawdownBps: 1500, stopLossBps: 300, exchangeStop: true}
   strategy:                                # ema.py and taud.py come from taud init
     history: 300

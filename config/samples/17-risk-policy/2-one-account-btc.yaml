@@ -7,7 +7,7 @@ spec:
   market: BTC/USD
   tick: {interval: 1h}
   oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
-  economics: {capital: "1000", tradeQuantity: "0.007", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 20}
+  economics: {capital: "1000", tradeQuantity: "0.007", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 50}
   risk: {maxLossPerDay: "30", maxTotalLoss: "150", maxDrawdownBps: 1500, stopLossBps: 300}
   strategy: {http: {url: "http://model.quant.svc/"}}
   venue: {kraken: {secretRef: {name: kraken-btc}}}

@@ -9,7 +9,7 @@ spec:
   - {name: btc, market: BTC/USD, secretRef: {name: kraken-btc}, capital: "1000", maxLossPerDay: "30", maxTotalLoss: "150"}
   limits:
     stopLossBps: 500
-    slippageBpsLimit: 20
+    slippageBpsLimit: 50
     emergencySlippageBps: 200
     maxPriceAge: 5m
     requireExchangeStop: true

@@ -11,7 +11,7 @@ spec:
     feeBpsSell: 80
     gasUnitCost: "0"
     minProfit: "0"
-    slippageBpsLimit: 20
+    slippageBpsLimit: 50
     tradeQuantity: "0.02"
   engine:
     type: Embedded

@@ -3,7 +3,7 @@ metadata:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 662bdad135188e582641acae2192416bc426e6187e401e05c9df106504a792e2
-    taudaemon.io/template-digest: 04ff87ce070908f780a4518d3f67d0fa606b02ce72f3a36230cef188538bf1f4
+    taudaemon.io/template-digest: d12fa662e1f6e25459bbbc428363b7529ba12881a3fd136fc05d5e1c22643478
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -135,7 +135,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-3a36546202
+      name: eth-usd-taud-f33a7b3d9e
     name: config
   - name: data
     persistentVolumeClaim:

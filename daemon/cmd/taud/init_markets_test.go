@@ -214,11 +214,11 @@ func TestInitWritesTheFilesOfTheTwinRuns(t *testing.T) {
 func TestInitChoosesTheIntervalByTheFeeAndNamesTheGap(t *testing.T) {
 	for flags, want := range map[string][2]string{
 		"--markets BTC/USD,ETH/USD": {
-			"interval: 24h", "all 375.12 USD, in spite of the daily loss limit of 50",
+			"interval: 24h", "all 373.63 USD, in spite of the daily loss limit of 50",
 		},
-		"--markets BTC/USDT,ETH/USDT":                  {"interval: 4h", "all 703.2"},
-		"--markets BTC/USD,ETH/USD --venue binance-us": {"interval: 1h", "all 718.85"},
-		"--markets BTC/USDT,ETH/USDT --mcp":            {"interval: 15s", "all 703.2"},
+		"--markets BTC/USDT,ETH/USDT":                  {"interval: 4h", "all 700.42"},
+		"--markets BTC/USD,ETH/USD --venue binance-us": {"interval: 1h", "all 715.99"},
+		"--markets BTC/USDT,ETH/USDT --mcp":            {"interval: 15s", "all 700.42"},
 	} {
 		dir := t.TempDir()
 		_, out, stderr := runCLI(t,

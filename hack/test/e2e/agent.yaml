@@ -12,7 +12,7 @@ spec:
     - {name: a, http: {url: "http://feed-a.feeds.svc.cluster.local/price", price: $.price, time: $.time}}
     - {name: b, http: {url: "http://feed-b.feeds.svc.cluster.local/price", price: $.price, time: $.time}}
     - {name: c, http: {url: "http://feed-c.feeds.svc.cluster.local/price", price: $.price, time: $.time}}
-  economics: {capital: "100000", feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 20, tradeQuantity: "2"}
+  economics: {capital: "100000", feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 50, tradeQuantity: "2"}
   strategy: {signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}
   risk: {maxLossPerDay: "1000000", maxTotalLoss: "1000000", maxDrawdownBps: 9000, cooldownTicks: 0}
   ledger: {volume: {size: 64Mi}}

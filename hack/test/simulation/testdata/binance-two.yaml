@@ -17,6 +17,7 @@ items:
       tradeShareBps: 9000
       feeBpsBuy: 10
       feeBpsSell: 10
+      slippageBpsLimit: 50
     oracle: &oracle
       exchanges: [Binance, Kraken, Coinbase]
     strategy:

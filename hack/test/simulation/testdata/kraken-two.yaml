@@ -17,6 +17,7 @@ items:
       tradeShareBps: 9000
       feeBpsBuy: 80
       feeBpsSell: 80
+      slippageBpsLimit: 50
     oracle: &oracle
       exchanges: [Coinbase, Kraken, Bitstamp]
     strategy:

@@ -26,6 +26,10 @@ const (
 	leastWorth    = fixed.Value(fixed.Scale / 10_000)
 )
 
+// leastSlippageBps is the slippage limit below which buys miss in ordinary markets, because exchanges
+// often differ by that much.
+const leastSlippageBps = 30
+
 // Warnings returns what the user should know before the daemon trades, one line each.
 func Warnings(ctx context.Context, s *agent.Setup) []string {
 	c := s.Config
@@ -51,6 +55,11 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 	}
 	all = append(all, burnWarnings(s)...)
 	all = append(all, stretchedSpans(c)...)
+	if limit := c.Params.Costs.SlippageBps; c.Venue.Live != nil && !c.Params.Pool && limit < leastSlippageBps {
+		all = append(all, fmt.Sprintf("spec.economics.slippageBpsLimit: with %d, a buy fails whenever the exchange "+
+			"asks over %s more than the price sources, which is common; set it to 50, and if a RiskPolicy "+
+			"limits this setting, raise the policy first", limit, percent(limit)))
+	}
 	field := "tradeQuantity"
 	tiny := c.Params.TradeQty < leastQuantity
 	if c.Params.TradeShareBps > 0 {
