@@ -153,10 +153,11 @@ var problems = map[Code]Row{
 	SaleWouldRevert: {
 		Consequence: cannotSell,
 		Cause:       "the token or the pool refuses a sale of the position",
-		Remedy:      "look the token up in a block explorer, because it may be paused or may have blocked the wallet",
-		Explains:    []Code{ExitPending, PoolBelowMarket},
-		Notify:      AtOnce,
-		OwnDetail:   true,
+		Remedy: "look the token up in a block explorer, because it may be paused, may have blocked the wallet, " +
+			"or may charge a fee on transfers",
+		Explains:  []Code{ExitPending, PoolBelowMarket},
+		Notify:    AtOnce,
+		OwnDetail: true,
 	},
 	PoolBelowMarket: {
 		Consequence: cannotSell,
