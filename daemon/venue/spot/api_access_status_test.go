@@ -71,3 +71,45 @@ func TestSharedResponseEndsOnlyAnEarlierFault(t *testing.T) {
 		}
 	}
 }
+
+func TestOutageEndsNoOtherFault(t *testing.T) {
+	type request struct {
+		second int64
+		kind   string
+		result *Error
+	}
+	denied := &Error{Kind: Rejected, Text: "denied"}
+	down := &Error{Text: "down"}
+	unlisted := &Error{Kind: Rejected, Text: "unlisted", Unlisted: true}
+	refusedThenDown := []request{{0, "sell", denied}, {1, "query", nil}, {10, "query", down}, {200, "query", nil}}
+	onlySellsFail := []request{
+		{0, "sell", down}, {1, "query", nil}, {30, "sell", down}, {40, "query", down}, {50, "query", nil},
+	}
+	for name, c := range map[string]struct {
+		requests []request
+		second   int64
+		want     venue.Access
+	}{
+		"a refusal outlasts it":      {refusedThenDown, 259, venue.Access{Refusal: "denied"}},
+		"a refusal then ages":        {refusedThenDown, 261, venue.Access{}},
+		"sells have failed before":   {onlySellsFail, 75, venue.Access{Outage: "down"}},
+		"those sells are not resent": {onlySellsFail, 77, venue.Access{}},
+		"an old refusal stays over": {
+			[]request{{0, "sell", denied}, {1, "query", nil}, {61, "query", down}}, 61, venue.Access{Outage: "down"},
+		},
+		"an unlisted market": {
+			[]request{{0, "sell", unlisted}, {30, "sell", down}}, 30, venue.Access{Outage: "unlisted", Unlisted: true},
+		},
+		"the market is listed again": {
+			[]request{{0, "sell", unlisted}, {30, "sell", nil}, {60, "sell", down}}, 60, venue.Access{Outage: "down"},
+		},
+	} {
+		var log AccessLog
+		for _, r := range c.requests {
+			log.NotePrivate(time.Unix(r.second, 0), r.kind, r.result)
+		}
+		if diff := cmp.Diff(c.want, log.accessAt(time.Unix(c.second, 0))); diff != "" {
+			t.Errorf("%s: %s", name, diff)
+		}
+	}
+}
