@@ -452,6 +452,24 @@ func TestCorrectedSecretNeedsNoRestart(t *testing.T) {
 	})
 }
 
+func TestRefusalOutlastsAnOutageUntilTheSecretChanges(t *testing.T) {
+	inWorld(t, func(w *world) {
+		d := w.start(w.TempDir())
+		expect := func(want string) {
+			if err := d.await(); !strings.Contains(fmt.Sprint(err), want) {
+				w.Errorf("expected the error %q, found %v", want, err)
+			}
+		}
+		w.setSecret(credential.ArchiveURL, address+"/typo/prod")
+		d.commit(ledger.KindBoot)
+		expect("the bucket does not exist")
+		w.store.Fail(archivetest.Down)
+		expect("the bucket does not exist")
+		w.must(archivetest.WriteSecret(string(w.secret), address))
+		expect("HTTP 503")
+	})
+}
+
 func TestBadArchiveIsRefusedAndNothingIsOverwritten(t *testing.T) {
 	edit := func(change func(objects map[string][]byte)) func(*world) {
 		return func(w *world) { w.store.Edit(change) }

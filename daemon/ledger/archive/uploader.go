@@ -71,6 +71,8 @@ type Writer struct {
 	// or zero. baseErr is set once they have failed for baseGrace.
 	baseFailed time.Time
 	baseErr    error
+	// refusal is the last RefusedError, until an attempt succeeds or the Secret changes.
+	refusal error
 
 	mu      sync.Mutex
 	status  Status
@@ -166,17 +168,13 @@ func (w *Writer) update(change func(*Status)) {
 // Run archives until ctx is done, and then returns nil. It returns [ErrSuperseded] once it has found
 // another writer's object.
 func (w *Writer) Run(ctx context.Context) error {
-	defer func() {
-		if w.archive != nil {
-			w.archive.Close()
-		}
-	}()
+	defer w.closeArchive()
 	for idle := false; ; {
 		err := w.attempt(ctx, idle)
 		if ctx.Err() != nil {
 			return nil
 		}
-		w.report(cmp.Or(err, w.baseErr))
+		w.report(cmp.Or(w.keepRefusal(err), w.baseErr))
 		if errors.Is(err, ErrSuperseded) {
 			return err
 		}
@@ -193,6 +191,25 @@ func (w *Writer) Run(ctx context.Context) error {
 			idle = true
 		}
 	}
+}
+
+func (w *Writer) closeArchive() {
+	if w.archive != nil {
+		w.archive.Close()
+		w.archive = nil
+	}
+}
+
+// keepRefusal returns the error of an attempt. An outage of the store does not show that an earlier
+// refusal has ended, so that refusal is returned in its place.
+func (w *Writer) keepRefusal(err error) error {
+	switch {
+	case errors.As(err, new(*RefusedError)):
+		w.refusal = err
+	case err == nil, errors.Is(err, ErrSuperseded):
+		w.refusal = nil
+	}
+	return cmp.Or(w.refusal, err)
 }
 
 // report publishes the result of an attempt, and logs when an outage begins or ends.
@@ -241,18 +258,16 @@ func (w *Writer) attempt(ctx context.Context, idle bool) error {
 func (w *Writer) locate(ctx context.Context) error {
 	secret, err := w.secret.Archive()
 	if err != nil {
+		w.closeArchive()
 		return &RefusedError{err}
 	}
 	if w.archive == nil || w.archive.secret.Reveal() != secret.Reveal() {
-		next, err := open(secret, w.agent)
-		if err != nil {
+		w.closeArchive()
+		w.refusal = nil
+		w.located = false
+		if w.archive, err = open(secret, w.agent); err != nil {
 			return err
 		}
-		if w.archive != nil {
-			w.archive.Close()
-		}
-		w.archive = next
-		w.located = false
 	}
 	if w.located {
 		return nil
