@@ -40,22 +40,18 @@ func (d *daemon) probeStrategy(ctx context.Context) {
 		client := exchange.NewClient(c.Strategy.Candles)
 		first := c.Tick.Phase.Of(probePause)
 		d.closers.startJob(ctx, candleProbe, repeatProbe(first, func(ctx context.Context) time.Duration {
-			pause, err := judgeCandleProbe(client.Probe(ctx))
+			err := client.Probe(ctx)
+			// A rate limit shows neither a fault nor its end. The probes must not use up what the
+			// next candle needs.
+			if failure, found := errors.AsType[*remote.Failure](err); found && failure.After > 0 {
+				return max(failure.After, probePause)
+			}
 			if ctx.Err() == nil {
 				reporter.NoteCandleProbe(err)
 			}
-			return pause
+			return probePause
 		}))
 	}
-}
-
-// judgeCandleProbe returns the time until the next probe, and the failure to report. An exchange that
-// asks for fewer requests works, and the probes must not use up what the next candle needs.
-func judgeCandleProbe(err error) (pause time.Duration, _ error) {
-	if failure, found := errors.AsType[*remote.Failure](err); found && failure.After > 0 {
-		return max(failure.After, probePause), nil
-	}
-	return probePause, err
 }
 
 // repeatProbe returns a job that calls probe after the first pause, and then after each pause that

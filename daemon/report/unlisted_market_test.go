@@ -39,3 +39,17 @@ func TestListingProblem(t *testing.T) {
 		}
 	}
 }
+
+func TestUnlistedMarketLastsUntilThePricesWork(t *testing.T) {
+	var r Reporter
+	status := loop.RunStatus{State: &core.State{}}
+	r.NoteListing(&listing.Finding{Cause: "unlisted", NoQuorum: true})
+	r.NoteListing(&listing.Finding{}) // No exchange has responded.
+	for _, noQuorum := range []string{"the connection was refused", ""} {
+		want := noQuorum != ""
+		got := r.listingCheck(&status, &loop.Dependencies{NoQuorum: noQuorum})
+		if got.present() != want || r.SuspectsListing() != want {
+			t.Errorf("%q: want a problem and a suspicion %t, got %+v and %t", noQuorum, want, got, r.SuspectsListing())
+		}
+	}
+}

@@ -186,8 +186,13 @@ func (c *Collector) noteNoCandle(ms int64, err error) {
 	}
 }
 
-// WithholdCandles notes that a tick leaves the candles for a later one, so that none is late.
-func (c *Collector) WithholdCandles() { c.health.candles = candleWait{} }
+// WithholdCandles notes that a tick leaves the candles for a later one, so that none is late. A
+// failure of their requests is still reported, because that tick has not shown its end.
+func (c *Collector) WithholdCandles() {
+	if c.candleFailure(c.Clock.Boot()) == nil {
+		c.health.candles = candleWait{}
+	}
+}
 
 func (c *Collector) lastFailure() strategy.Failure {
 	if s, ok := c.Strategy.(remote); ok {
