@@ -211,7 +211,7 @@ func (e *endpoint) deliver(ctx context.Context, n Notification, b *buttons) (acc
 	}
 	post := func() (struct{}, error) {
 		if e.isStale(n) {
-			e.undelivered.Store(nil) // Nothing is missing, and the next request may be a day away.
+			e.forgetOutage()
 			return struct{}{}, backoff.Permanent(errors.New("the problem is over"))
 		}
 		return struct{}{}, e.request(ctx, http.MethodPost, body, prepare)
@@ -224,6 +224,15 @@ func (e *endpoint) deliver(ctx context.Context, n Notification, b *buttons) (acc
 	}
 	_, err := backoff.Retry(ctx, post, backoff.WithBackOff(pauses), backoff.WithMaxElapsedTime(tryFor))
 	return err == nil
+}
+
+// forgetOutage ends the DeliveryFailure when a notification has become stale, because nothing is
+// missing, and the next request may be a day away. A receiver's rejection stays, because it would
+// meet that request too.
+func (e *endpoint) forgetOutage() {
+	if failed := e.undelivered.Load(); failed != nil && !errors.As(failed.err, new(*backoff.PermanentError)) {
+		e.undelivered.Store(nil)
+	}
 }
 
 // ping sends a request for each heartbeat, without retries: a late one would not prove liveness. It

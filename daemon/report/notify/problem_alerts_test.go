@@ -23,6 +23,7 @@ func TestNoFaultGetsAnAllClearOrHidesWhileItLasts(t *testing.T) {
 		r.Suspected = []string{code}
 		return r
 	}
+	ignores := func(bid string) v1alpha1.Report { return v1alpha1.Report{Mark: v1alpha1.MarkReport{IgnoredBid: bid}} }
 	// Each report lasts for two minutes.
 	for name, c := range map[string]struct {
 		reports []v1alpha1.Report
@@ -38,6 +39,14 @@ func TestNoFaultGetsAnAllClearOrHidesWhileItLasts(t *testing.T) {
 				blocked("Quarantined"),
 			},
 			[]string{"problem Quarantined", "problem AnotherAccount", "resolved AnotherAccount"},
+		},
+		"a low bid becomes unknown": {
+			[]v1alpha1.Report{ignores("1"), ignores(v1alpha1.QuantityUnknown)},
+			[]string{"problem BidBelowFloor"},
+		},
+		"a low bid recovers": {
+			[]v1alpha1.Report{ignores("1"), ignores(v1alpha1.QuantityUnknown), {}},
+			[]string{"problem BidBelowFloor", "resolved BidBelowFloor"},
 		},
 		"a slow exchange fails": {
 			[]v1alpha1.Report{listed("VenueSlow"), listed("VenueUnavailable"), listed("VenueSlow"), {}},
