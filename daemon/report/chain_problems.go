@@ -10,20 +10,27 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/loop"
-	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // chainChecks returns the checks of all that a swap depends on, the worst first. Each waits for a second
 // probe, because a node's single wrong response is no problem.
-func chainChecks(status loop.RunStatus, found venue.Obstacles) []check {
+func chainChecks(status loop.RunStatus, deps *loop.Dependencies) []check {
+	found := deps.Chain
+	holds := status.State.Position.Qty > 0
+	// An open order hides the wallet and the pool. Once it has succeeded, it shows that nothing is
+	// in the way.
+	swapped := status.Unresolved != nil && status.Unresolved.Mined()
+	unread := found.Unread && !swapped
+	saleUntried := unread || found.Coins != "" || found.Allowance != ""
+	poolUnread := !swapped && (status.Mark.Bid == 0 || deps.NoQuorum != "" || status.State.Open != nil)
 	checks := []check{
 		{code: fault.NodeUnavailable, detail: found.Node, age: found.NodeFor},
-		{code: reason.CoinsMissing, detail: found.Coins},
-		{code: fault.AllowanceTooLow, detail: found.Allowance},
-		{code: fault.GasBalanceLow, detail: found.GasBalance},
-		{code: fault.GasTooExpensive, detail: found.GasPrice},
-		{code: fault.SaleWouldRevert, detail: found.Revert},
-		{code: fault.PoolBelowMarket, detail: poolBelowMarket(status)},
+		{code: reason.CoinsMissing, detail: found.Coins, unknown: holds && unread},
+		{code: fault.AllowanceTooLow, detail: found.Allowance, unknown: unread},
+		{code: fault.GasBalanceLow, detail: found.GasBalance, unknown: unread},
+		{code: fault.GasTooExpensive, detail: found.GasPrice, unknown: unread},
+		{code: fault.SaleWouldRevert, detail: found.Revert, unknown: holds && saleUntried},
+		{code: fault.PoolBelowMarket, detail: poolBelowMarket(status), unknown: holds && poolUnread},
 	}
 	for i := range checks {
 		checks[i].delay = outageDelay

@@ -21,7 +21,7 @@ func (r *Reporter) NoteTestCall(failure string) { r.testCall.Store(&failure) }
 func (r *Reporter) AwaitStrategyProbe() {
 	if earlier := r.earlierStrategyDown; earlier != nil {
 		r.strategyProbe.Store(&earlier.Detail)
-		r.problemTimes[fault.StrategyDown] = earlier.Since.Time
+		r.problemTimes[fault.StrategyDown] = sighting{since: earlier.Since.Time}
 	}
 }
 

@@ -30,6 +30,9 @@ type Obstacles struct {
 	// the reason.
 	Node    string
 	NodeFor time.Duration
+	// Unread is true if the wallet's present state is unknown. The fields below are then empty,
+	// which does not mean that their obstacles have ended.
+	Unread bool
 	// GasPrice is set while the base fee is above the configured maximum.
 	GasPrice string
 	// GasBalance is set if the wallet has too little of the native coin.

@@ -81,7 +81,7 @@ func (e *Executor) Obstacles() venue.Obstacles {
 	}
 	found := chain.Obstacles(e.State.Position.Qty)
 	if e.State.Open != nil || e.Reconciling() != "" { // The order may have changed the wallet already.
-		return venue.Obstacles{Node: found.Node, NodeFor: found.NodeFor}
+		return venue.Obstacles{Node: found.Node, NodeFor: found.NodeFor, Unread: true}
 	}
 	return found
 }

@@ -68,12 +68,14 @@ func (v *Venue) Obstacles(held fixed.Value) venue.Obstacles {
 	w := v.wallet
 	switch {
 	case v.nodeErr != nil:
-		found := venue.Obstacles{Node: v.nodeErr.Error()}
+		found := venue.Obstacles{Node: v.nodeErr.Error(), Unread: true}
 		if stalled, ok := errors.AsType[*stalledError](v.nodeErr); ok {
 			found.NodeFor = stalled.age
 		}
 		return found
-	case w == nil, held == 0 && v.lastBuy.qty == nil:
+	case w == nil:
+		return venue.Obstacles{Unread: true}
+	case held == 0 && v.lastBuy.qty == nil:
 		return venue.Obstacles{}
 	case held == 0:
 		_, price := fees(w.baseFee(), w.suggestedTip, v.maxGasPrice(), nil)
@@ -139,13 +141,16 @@ func (v *Venue) stillWell(ctx context.Context, held fixed.Value) bool {
 	return true
 }
 
-// noteSale keeps the result of a simulated sale for Obstacles.
+// noteSale keeps the result of a simulated sale for Obstacles. A failure of the node leaves the
+// last result.
 func (v *Venue) noteSale(gas uint64, err error) {
-	v.saleRevert = revertOf(err)
-	switch {
+	switch revert := revertOf(err); {
 	case err == nil:
 		v.saleGas = gas
-	case v.saleRevert == "":
+		v.saleRevert = ""
+	case revert != "":
+		v.saleRevert = revert
+	default:
 		v.nodeErr = err
 	}
 }

@@ -37,6 +37,9 @@ type dependencyRun struct {
 	portTaken   bool
 	// otherAccount is that of otherAPIKey.
 	otherAccount exchange
+	// probesFail is true while they do. known is nil before that.
+	probesFail bool
+	known      *knownFault
 }
 
 // prepare turns a script's world into that of the case.
@@ -118,6 +121,7 @@ func (r *dependencyRun) serve(rw http.ResponseWriter, request *http.Request, bod
 	switch {
 	case request.Host == r.deadHost: // on a connection that was already open
 		panic(http.ErrAbortHandler)
+	case r.probesFail && r.serveFailedProbe(rw, request):
 	case failure != 0:
 		rw.WriteHeader(failure)
 	case r.delisted && strings.Contains(parameters, "symbol="):

@@ -2,10 +2,13 @@ package simulation
 
 import (
 	"cmp"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
 // This file judges what the owner hears of a broken dependency: the notifications and the heartbeat.
@@ -33,7 +36,9 @@ func (o *owner) alarms() alarms {
 			a.open[code] = o.texts[i]
 			a.raised = append(a.raised, code)
 		case "resolved":
-			delete(a.open, code)
+			maps.DeleteFunc(a.open, func(other, _ string) bool {
+				return other == code || isSymptom(other) && isSymptom(code) // An outage has one all-clear.
+			})
 			a.cleared = append(a.cleared, code)
 		case "halted":
 			a.open[kind] = o.texts[i]
@@ -43,6 +48,8 @@ func (o *owner) alarms() alarms {
 	}
 	return a
 }
+
+func isSymptom(code string) bool { return fault.Of(code).Outage == fault.Symptom }
 
 func (a alarms) name(pattern string) bool {
 	for _, text := range a.open {
@@ -63,15 +70,22 @@ func (o *owner) beats() bool { return time.Since(o.lastBeat) < beatOverdue }
 func (r *dependencyRun) judgeOwnerDuringFault(at time.Duration) error {
 	f := r.plan.fault
 	a := r.owner.alarms()
-	beats := r.owner.beats()
-	works := f.works && !(r.plan.restarts() && f.failsStart != nil && f.failsStart(r.plan))
 	saleFails := r.plan.hitsStop() && r.holding() && r.operator.status().Position.ExitPending
 	return cmp.Or(
 		expect(a.name(f.alarm), "expected an open alarm that names %q, found %q", f.alarm, r.owner.texts),
 		expect(len(causesAmong(a.cleared)) == 0, "expected no all-clear yet, found %q", r.owner.texts),
 		expect(!saleFails || a.open["ExitPending"] != "", "expected an alarm about the sale, found %q", r.owner.texts),
-		expect(beats == works || at < noticeTime+beatOverdue, "expected a heartbeat: %t, found %t", works, beats),
+		r.judgeHeartbeat(at),
 	)
+}
+
+func (r *dependencyRun) judgeHeartbeat(at time.Duration) error {
+	f := r.plan.fault
+	if f.works && !(r.plan.restarts() && f.failsStart != nil && f.failsStart(r.plan)) {
+		// Failed probes are an outage, which stops the heartbeat.
+		return expect(r.owner.beats() || r.known != nil, "expected a heartbeat, found none")
+	}
+	return expect(!r.owner.beats() || at < noticeTime+beatOverdue, "expected no heartbeat, found one")
 }
 
 func (r *dependencyRun) judgeOwnerAfterRepair() error {
@@ -79,15 +93,9 @@ func (r *dependencyRun) judgeOwnerAfterRepair() error {
 	if slices.Contains(a.cleared, "Quarantined") { // If a quarantine flaps, its next all-clear waits half an hour.
 		delete(a.open, "Quarantined")
 	}
-	// A restarted daemon does not know what the last one has announced.
-	causes := 1
-	if r.plan.fault.then != nil || r.plan.restartAfter > 0 {
-		causes = 2
-	}
 	return cmp.Or(
 		expect(len(a.open) == 0, "expected an all-clear for each alarm, found %q", r.owner.events),
-		expect(len(causesAmong(a.raised)) <= causes, "expected one alarm for a cause, found %q", r.owner.texts),
-		expect(len(causesAmong(a.cleared)) <= causes, "expected one all-clear, found %q", r.owner.events),
+		r.judgeAlarmCount(a),
 		expect(r.owner.beats(), "expected the heartbeat to go on, found none"),
 	)
 }

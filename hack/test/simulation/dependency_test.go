@@ -60,6 +60,10 @@ func (c dependencyCase) restarts() bool {
 func (c dependencyCase) hitsStop() bool { return c.moment == stopIsHit }
 func (c dependencyCase) daily() bool    { return c.interval == 24*time.Hour }
 
+// failsProbes leaves out the cases that count the warnings of the fault alone, and a fault that is
+// announced only later.
+func (c dependencyCase) failsProbes() bool { return c.length == probedLength && c.fault.then == nil }
+
 // onlyInFullTier saves CPU time in CI. The processes of the Tau binary take ten seconds for each case,
 // and a restart is harder with daily ticks than with short ones.
 func (c dependencyCase) onlyInFullTier() bool {
@@ -95,7 +99,7 @@ func dependencyCases() (all []dependencyCase) {
 			for _, interval := range []time.Duration{15 * time.Second, 24 * time.Hour} {
 				for _, moment := range []faultMoment{whileFlat, whileHolding, flatRestarts, holderRestarts, stopIsHit} {
 					c := dependencyCase{fault: f, venue: venue, interval: interval, moment: moment}
-					c.length = 5 * time.Minute
+					c.length = probedLength
 					if f.onChain {
 						c.blockTime = blockTimes[len(all)%len(blockTimes)]
 					}
@@ -249,6 +253,14 @@ func (r *dependencyRun) breakAndRepair() error {
 		if at == faultChanges && c.fault.then != nil {
 			c.fault.then(r)
 		}
+		if at == probesFail && c.failsProbes() {
+			if err := r.failProbes(); err != nil {
+				return err
+			}
+		}
+		if at == probesReturn {
+			r.probesFail = false
+		}
 		if at == c.length {
 			r.logf("THE REPAIR")
 			r.repair()
@@ -281,6 +293,8 @@ func (r *dependencyRun) judgeAt(at time.Duration) error {
 		return fmt.Errorf("expected the repair to free the rollout slot, found %+v", r.operator.status().Rollout)
 	case at < noticeTime || at > c.length, c.fault.then != nil && at < faultChanges+noticeTime:
 		return nil
+	case r.known != nil:
+		return r.judgeKnownFault(at)
 	}
 	screens, codes := r.screens()
 	// A restarted daemon waits the whole grace again before it calls itself Stalled.
