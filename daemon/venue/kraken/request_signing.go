@@ -58,11 +58,44 @@ var nonceScales = []struct{ unit, ahead time.Duration }{
 	{time.Nanosecond, 150 * 365 * 24 * time.Hour}, // within an int64 until the year 2112
 }
 
-// nonces generates strictly increasing numbers.
+// nonces generates the nonces of one API key, which increase strictly within a scale.
+//
+// Kraken sometimes rejects valid nonces for a while. A higher scale that it accepts afterwards
+// can't be undone, and makes each later start begin with rejected calls. So a key whose nonce was
+// accepted keeps its scale for noncePatience. A search in which every scale is rejected returns to
+// where it began, and is repeated after the same time. To give up for good would trap a position if
+// another program has used the key.
 type nonces struct {
-	mu    sync.Mutex
+	mu  sync.Mutex
+	key credential.Hidden[string]
+	nonceCount
+	// origin is where the present search for a scale began.
+	origin nonceCount
+	// patient is true once a nonce was accepted, or a search has failed.
+	patient bool
+	// searchAt is when the next search may begin. It is zero while nonces are accepted.
+	searchAt time.Time
+}
+
+type nonceCount struct {
 	last  int64
 	scale int // an index of nonceScales
+}
+
+// use begins with the lowest scale again if the API key has changed.
+func (n *nonces) use(key credential.Hidden[string]) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if key.Reveal() == n.key.Reveal() {
+		return
+	}
+	n.key = key
+	if n.scale > 0 {
+		n.nonceCount = nonceCount{}
+	}
+	n.origin = nonceCount{}
+	n.patient = false
+	n.searchAt = time.Time{}
 }
 
 func (n *nonces) next(now time.Time) int64 {
@@ -70,16 +103,46 @@ func (n *nonces) next(now time.Time) int64 {
 	defer n.mu.Unlock()
 	s := nonceScales[n.scale]
 	n.last = max(n.last+1, now.Add(s.ahead).UnixNano()/int64(s.unit))
+	if n.scale == n.origin.scale {
+		n.origin = n.nonceCount
+	}
 	return n.last
 }
 
-// raise moves to the next scale, and reports whether there was one.
-func (n *nonces) raise() bool {
+// accept notes that the exchange has accepted a nonce of the present scale.
+func (n *nonces) accept() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.scale == len(nonceScales)-1 {
-		return false
+	n.origin = n.nonceCount
+	n.patient = true
+	n.searchAt = time.Time{}
+}
+
+// keepFailing reports whether raise was called since a nonce was last accepted, and has made the
+// key wait.
+func (n *nonces) keepFailing() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return !n.searchAt.IsZero()
+}
+
+// raise takes a rejection at the monotonic time now, and moves to the next scale if that is due.
+// exhausted is true if the highest scale was rejected too.
+func (n *nonces) raise(now time.Time) (raised, exhausted bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.patient && n.searchAt.IsZero() {
+		n.searchAt = now.Add(noncePatience)
 	}
-	n.scale++
-	return true
+	switch {
+	case now.Before(n.searchAt):
+		return false, false
+	case n.scale < len(nonceScales)-1:
+		n.scale++
+		return true, false
+	}
+	n.nonceCount = n.origin
+	n.patient = true
+	n.searchAt = now.Add(noncePatience)
+	return false, true
 }

@@ -81,15 +81,18 @@ func (c *client) public(ctx context.Context, method string, query url.Values, in
 
 // call calls a signed method. If the exchange rejects the nonce, the call is repeated with a
 // higher one. The first repetition keeps the scale, because the request may merely have been
-// overtaken, and a higher scale cannot be undone.
+// overtaken, and a higher scale cannot be undone. The type nonces has the rule for further
+// repetitions.
 //
 // An order is never repeated: a proxy may have delivered it twice, and the rejection may be that of
 // the copy. The balances are queried instead, to find a nonce for the next order.
 func (c *client) call(ctx context.Context, keep reserve, method string, form url.Values, into any) *failure {
 	for first := true; ; first = false {
-		switch f := c.signed(ctx, keep, method, form, into); {
+		f := c.signed(ctx, keep, method, form, into)
+		switch {
 		case f == nil:
 			c.acceptedAt = c.now()
+			c.nonces.accept()
 			return nil
 		case !f.staleNonce:
 			return f
@@ -99,9 +102,15 @@ func (c *client) call(ctx context.Context, keep reserve, method string, form url
 		case isOrder(method, form):
 			_ = c.call(ctx, keep, "BalanceEx", nil, new(balances))
 			return f
-		case !first && !c.nonces.raise(): // No higher nonce is left, so waiting does not help.
-			f.text += " (another program has used this API key; create a new key for the agent alone)"
+		case first && !c.nonces.keepFailing(): // Kraken locks a key out after too many rejections.
+			continue
+		}
+		raised, exhausted := c.nonces.raise(c.now())
+		if exhausted {
+			f.text += " (if this lasts, another program has used this API key; create a new key for the agent alone)"
 			c.noteAccess(method, form, &spot.Error{Kind: spot.Rejected, Text: f.text, KeyRefused: true})
+		}
+		if !raised {
 			return f
 		}
 	}
@@ -129,6 +138,7 @@ func (c *client) signed(ctx context.Context, keep reserve, method string, form u
 		c.noteAccess(method, form, &spot.Error{Kind: spot.Rejected, Text: err.Error()})
 		return &failure{text: err.Error()}
 	}
+	c.nonces.use(c.last.key)
 	nonce := strconv.FormatInt(c.nonces.next(c.machine.Wall()), 10)
 	values := url.Values{"nonce": {nonce}}
 	maps.Copy(values, form)

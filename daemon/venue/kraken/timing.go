@@ -26,6 +26,11 @@ const (
 	maxLead = 55 * time.Second
 )
 
+// noncePatience is how long rejected nonces count as a passing fault of the exchange: see nonces.
+// Such bursts are reported to last some seconds. An exit waits this long if another program has
+// used the key.
+const noncePatience = 30 * time.Second
+
 // The times of a shared key: see shared_api_key.go.
 const (
 	// readTurn and orderTurn limit how long a request has the key to itself. Orders get longer,

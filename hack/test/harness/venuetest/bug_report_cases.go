@@ -157,7 +157,12 @@ func (v *Venue) whileHolding(fault Fault) {
 	if fault == CoarserTick {
 		v.Move(10_010) // so that no limit is a multiple of the tick by chance
 	}
-	v.hold(v.State().Tick)
+	since := v.State().Tick
+	if fault == SharedKey { // The first rejections may be a passing fault of the exchange.
+		v.Tick(1)
+		v.Idle(30 * time.Second)
+	}
+	v.hold(since)
 	v.exit()
 }
 
