@@ -14,10 +14,10 @@ import (
 // the last one, and so does the poll that is about to book the next. A change is the anomaly
 // ChainReorganized. Only the user can end its quarantine, because the books are wrong.
 
-// followChain lets a chain read the ledger's last transactions.
+// followChain lets a chain read the ledger's last transactions and its position.
 func (e *Executor) followChain() {
 	if chain, ok := e.Venue.(venue.Chain); ok {
-		chain.Follow(func() core.ChainState { return e.State.Chain })
+		chain.Follow(func() core.ChainState { return e.State.Chain }, func() bool { return e.State.Position.Qty > 0 })
 	}
 }
 

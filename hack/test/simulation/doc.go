@@ -252,7 +252,8 @@
 //
 // The venue uniswap is a chain with blocks of 12 s, or with the traits blocks2s and blocks250ms. Its pool
 // follows the market at each block. fake_chain_test.go has its events, and chain_test.go has the fixed
-// cases and the random runs. The swarm, the twin runs and the broken dependencies have chains too.
+// cases and the random runs. The swarm, the twin runs and the broken dependencies have chains too. The
+// random runs and the swarm draw base fees from 0.005 gwei up, and tips that jump in a crash.
 //
 //	go test ./hack/test/simulation -run Script -script 'uniswap 1m: hold booked leasttip=2 fall=350'
 //	hack/go test ./hack/test/simulation -v -run 'SurvivesAnyFaultsLong|OnChainsLong' -seeds 0-300 -timeout 1h

@@ -70,8 +70,8 @@ func drawTrial(t *testing.T, seed uint64) trial {
 	}
 }
 
-// drawChain draws the block time, and perhaps a setting and a fault of the chain. A pool has no ticker
-// that could differ from its price.
+// drawChain draws the block time and the fees, and perhaps a setting and a fault of the chain. A pool
+// has no ticker that could differ from its price.
 func (c *trial) drawChain(r *rand.Rand) {
 	if trait := blockTraits[pick(r, blockTimes...)]; trait != "" {
 		c.options = append(c.options, trait)
@@ -82,6 +82,7 @@ func (c *trial) drawChain(r *rand.Rand) {
 			c.settings = append(c.settings, setting{field, pick(r, jsonItems(chainValues[field].usual)...)})
 		}
 	}
+	c.faults = append(c.faults, swarmFault{"fees", noSource, drawFees(r)})
 	if chance(r, 50) {
 		c.faults = append(c.faults, must(parseFault(pick(r, chainFaults...))))
 	}

@@ -105,6 +105,9 @@ func (s *swarmWorld) prepare(w *world) {
 	if s.trial.has(priceOf100) {
 		w.price = 100 * fixed.One
 	}
+	if f, found := s.trial.fault("fees"); found { // The buy meets them too.
+		w.chain().setFees(f.arg)
+	}
 	(&portfolioWorld{dir: w.dir}).write("secrets/inbox/token", inboxToken)
 	s.feeds = make([]*streamtest.Server, len(s.trial.sources))
 	for n, letter := range []byte(s.trial.sources) {

@@ -61,7 +61,8 @@ func (n *twinNodes) agree(want core.Result, ask func(*uniswapv2.Venue) venue.Ord
 		status := n.want(ask(v), want, "")
 		status.Gas = min(status.Gas, 1)
 		if receipt := status.Chain.Receipt; receipt.Tx != "" {
-			v.Follow(func() core.ChainState { return core.ChainState{Receipt: receipt} })
+			booked := func() core.ChainState { return core.ChainState{Receipt: receipt} }
+			v.Follow(booked, func() bool { return false })
 		}
 		status.Chain.Receipt.BlockHash = ""
 		account := v.Account(n.ctx)
