@@ -21,9 +21,9 @@ import (
 // needs no more than two sources, whatever a buy needs: see guard.Majority.
 //
 // If the market price or the bid is unknown, the other one replaces it. A liquidity pool's bid
-// counts only while the market is unknown, because an attacker can move it. A sale that a
-// RiskPolicy forces ignores price sources that violate the policy, because whoever edited the agent
-// may have made up their prices.
+// counts only while the market is unknown, because an attacker can move it. It can still raise a
+// sale's limit: see exit_pool_price.go. A sale that a RiskPolicy forces ignores price sources that
+// violate the policy, because whoever edited the agent may have made up their prices.
 
 // crashFloorBps is how far below the market, or the last mark, a sell may ever execute.
 const crashFloorBps = 1500
@@ -144,7 +144,9 @@ func (f *Facts) markPosition(p *Params, s *State, o *Observation) bool {
 
 // Reading returns the tick's prices.
 func (o *Observation) Reading() Reading {
-	return Reading{MS: o.MS, Quotes: o.Quotes, Bid: o.Account.Bid, LastMark: o.LastMark, TieMS: o.TieMS}
+	return Reading{
+		MS: o.MS, Quotes: o.Quotes, Bid: o.Account.Bid, LastMark: o.LastMark, RecentHigh: o.RecentHigh, TieMS: o.TieMS,
+	}
 }
 
 // below returns price less bps basis points, and at least 0.

@@ -131,7 +131,7 @@ func TestVenueOverrulesASingleSourceThatFallsAlone(t *testing.T) {
 		{name: "the venue is at the stop", sources: "96", bid: "97", want: valuation{"96", "95.06", true}},
 		{name: "the venue has no bid", sources: "80", bid: "0", want: valuation{"80", "78.4", true}},
 		{name: "two sources fall", sources: "80 80", bid: "99", want: valuation{"80", "78.4", true}},
-		{name: "a pool has no say", sources: "80", bid: "99", pool: true, want: valuation{"80", "78.4", true}},
+		{name: "a pool sets the limit", sources: "80", bid: "99", pool: true, want: valuation{"80", "97.02", true}},
 		{
 			name:    "a flatten sells even if the venue's ticker is the false one",
 			sources: "80", bid: "99", flatten: true,

@@ -21,6 +21,8 @@ func TestResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 		Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("95"), Reference: n("97"), Trigger: n("97")},
 	}
 	burn := core.Intent{Action: core.Action{Side: core.Burn, Qty: n("2")}}
+	raisedByPool := sell
+	raisedByPool.Limit = n("150")
 	half := buy
 	half.Qty = n("1")
 	half.Booked = core.Booked{Qty: n("1"), Notional: n("99"), Fee: n("0.1")}
@@ -41,6 +43,7 @@ func TestResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 		{sell, "2", "109", "0", "filled [{2 100 0 0 0}]"},
 		{sell, "2", "98", "0", "price must be 99 to 110"},
 		{sell, "2", "1000", "0", "price must be 99 to 110"},
+		{raisedByPool, "2", "110", "0", "filled"},
 		{stop, "2", "94.05", "0", "filled [{2 94.05 0 0 0}]"},
 		{stop, "2", "94.04", "0", "price must be 94.05 to 194"},
 		{stop, "2", "970", "0", "price must be"},

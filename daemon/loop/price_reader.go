@@ -145,12 +145,14 @@ func (p *prices) readWithin(
 
 // newReading returns a reading that begins now, without its prices.
 func (p *prices) newReading() core.Reading {
-	return core.Reading{MS: p.Clock.Wall().UnixMilli(), LastMark: p.watch.Mark().Price}
+	ms := p.Clock.Wall().UnixMilli()
+	return core.Reading{MS: ms, LastMark: p.watch.Mark().Price, RecentHigh: p.watch.RecentHigh(ms)}
 }
 
 // assess computes a tick's facts and updates the timers of an outage and of a tie. begun is the
 // tick's start on Clock.Boot.
 func (p *prices) assess(obs *core.Observation, facts *core.Facts, begun time.Duration) {
+	obs.RecentHigh = p.watch.RecentHigh(obs.MS)
 	r := obs.Reading()
 	r.LastMark = p.watch.Mark().Price
 	obs.TieMS = p.tie.Note(watch.Time(begun), p.params, p.state, r)

@@ -31,6 +31,7 @@ func chainChecks(status loop.RunStatus, deps *loop.Dependencies) []check {
 		{code: fault.GasTooExpensive, detail: found.GasPrice, unknown: unread},
 		{code: fault.SaleWouldRevert, detail: found.Revert, unknown: holds && saleUntried},
 		{code: fault.PoolBelowMarket, detail: poolBelowMarket(status), unknown: holds && poolUnread},
+		{code: fault.PoolAboveMarket, detail: poolAboveMarket(status), unknown: holds && poolUnread},
 	}
 	for i := range checks {
 		checks[i].delay = outageDelay
@@ -49,6 +50,20 @@ func poolBelowMarket(status loop.RunStatus) string {
 	units := explain.UnitsAt(status.Boot)
 	return fmt.Sprintf("the pool pays %s, the market is at %s, and a sale accepts no less than %s",
 		units.Price(mark.Bid.String()), units.Price(mark.Price.String()), units.Price(limit.String()))
+}
+
+// poolAboveMarket describes a pool that pays more than the market plus the emergency slippage, or returns "".
+func poolAboveMarket(status loop.RunStatus) string {
+	mark := status.Mark
+	limit, err := guard.LimitAbove(mark.Price, status.State.ForcedSlippageBps(&status.Boot.Params))
+	// An open sale freezes the mark, which may be from before the pool has followed a fall.
+	watched := status.State.Position.Qty > 0 && status.State.Open == nil
+	if !watched || err != nil || mark.Bid <= limit {
+		return ""
+	}
+	units := explain.UnitsAt(status.Boot)
+	return fmt.Sprintf("the pool pays %s, and the market is at %s",
+		units.Price(mark.Bid.String()), units.Price(mark.Price.String()))
 }
 
 // transactionReport returns the report of an open order's transaction, or nil if it has none.

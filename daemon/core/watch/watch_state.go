@@ -8,6 +8,7 @@ package watch
 
 import (
 	"math"
+	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -33,6 +34,8 @@ type Watch struct {
 	poll   poll
 	stream stream
 	mark   Mark
+	// highs has the recent marks that no later one has reached, the oldest first. Only a pool needs them.
+	highs []Mark
 	// missing times how long coins have been missing from the account. unsellable times how long a
 	// closed market has blocked a pending exit.
 	missing, unsellable stopwatch
@@ -76,7 +79,26 @@ func (w *Watch) NoteMark(r core.Reading, mark fixed.Value) {
 	if w.state.Position.Qty == 0 && r.Bid > 0 {
 		r.Bid = mark // No bid lowers the price while flat, so after a buy a lower one would seem ignored.
 	}
-	if mark > 0 {
-		w.mark = Mark{Price: mark, Bid: r.Bid, MS: r.MS}
+	if mark <= 0 {
+		return
 	}
+	w.mark = Mark{Price: mark, Bid: r.Bid, MS: r.MS}
+	if w.params.Pool {
+		w.highs = slices.DeleteFunc(w.highs, func(m Mark) bool { return m.Price <= mark || !m.isRecent(r.MS) })
+		w.highs = append(w.highs, w.mark)
+	}
+}
+
+// recentMS is how long a pool may show an old price. It covers two of Ethereum's blocks.
+const recentMS = 30_000
+
+func (m Mark) isRecent(ms int64) bool { return m.MS <= ms && ms-m.MS <= recentMS }
+
+// RecentHigh returns core.Reading.RecentHigh for a reading at the Unix time ms.
+func (w *Watch) RecentHigh(ms int64) fixed.Value {
+	i := slices.IndexFunc(w.highs, func(m Mark) bool { return m.isRecent(ms) })
+	if i < 0 || w.state.Position.Qty == 0 {
+		return 0
+	}
+	return w.highs[i].Price
 }

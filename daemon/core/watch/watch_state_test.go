@@ -215,3 +215,32 @@ func TestMissingCoinsCountAsGone(t *testing.T) {
 		}
 	}
 }
+
+func TestRecentHighCoversHalfAMinuteOfAPositionInAPool(t *testing.T) {
+	for _, c := range []struct {
+		name           string
+		ms             int64
+		exchange, flat bool
+		want           string
+	}{
+		{name: "all marks are recent", ms: 20_000, want: "105"},
+		{name: "the highest is 30 s old", ms: 35_000, want: "105"},
+		{name: "it is older", ms: 35_001, want: "101"},
+		{name: "no mark is recent", ms: 50_001, want: "0"},
+		{name: "the clock was set back", ms: 4_999, want: "0"},
+		{name: "an exchange", ms: 20_000, exchange: true, want: "0"},
+		{name: "no position", ms: 20_000, flat: true, want: "0"},
+	} {
+		h := newHolder()
+		h.params.Pool = !c.exchange
+		for i, mark := range []string{"100", "105", "99", "101", "90"} {
+			h.NoteMark(core.Reading{MS: startMS + int64(i)*5000}, fixed.MustParse(mark))
+		}
+		if c.flat {
+			h.state.Position = core.Position{}
+		}
+		if got := h.RecentHigh(startMS + c.ms).String(); got != c.want {
+			t.Errorf("%s: expected %s, found %s", c.name, c.want, got)
+		}
+	}
+}

@@ -17,6 +17,7 @@ const (
 	GasTooExpensive    Code = "GasTooExpensive"
 	SaleWouldRevert    Code = "SaleWouldRevert"
 	PoolBelowMarket    Code = "PoolBelowMarket"
+	PoolAboveMarket    Code = "PoolAboveMarket"
 	EditHeld           Code = "EditHeld"
 	StrategyDown       Code = "StrategyDown"
 	SecretUnusable     Code = "SecretUnusable"
@@ -164,6 +165,13 @@ var problems = map[Code]Row{
 		Cause:       "the pool pays far less than the price sources show",
 		Remedy:      "check the price sources. To accept the pool's price, swap the tokens with a wallet app",
 		Explains:    []Code{ExitPending},
+		Notify:      AtOnce,
+		OwnDetail:   true,
+	},
+	PoolAboveMarket: {
+		Consequence: Consequence{Clause: "the stops and the loss limits may misjudge the position"},
+		Cause:       "the pool pays far more than the price sources show",
+		Remedy:      "check the price sources, and whether the quote token has lost its peg",
 		Notify:      AtOnce,
 		OwnDetail:   true,
 	},
