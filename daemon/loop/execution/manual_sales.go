@@ -75,15 +75,37 @@ func (e *Executor) BookSales(ctx context.Context, a *core.Account) error {
 		if sale.Qty > e.State.Position.Qty { // an earlier sale has paid its fee in coins
 			break
 		}
-		if err := e.Command(&core.Command{Adopt: sale}); err != nil {
-			return err
-		}
-		if err := e.recordStatus(e.State.Open, statusOfSale(sale.ManualSale), queried); err != nil {
+		if err := e.bookSale(sale); err != nil {
 			return err
 		}
 	}
 	w.gone = e.State.Gone(a)
 	return nil
+}
+
+// bookLateFill books a late fill of the cancelled stop. It needs no shortfall, because coins that the owner
+// has bought since can hide one. It reports whether it has booked a fill.
+func (e *Executor) bookLateFill() (bool, error) {
+	v, lists := e.Venue.(venue.SaleLister)
+	if !lists || e.State.Open != nil {
+		return false, nil
+	}
+	id, sale := v.TakeLateFill()
+	if sale.Qty == 0 || id != e.State.Covered.Stop { // A list may have shown it first.
+		return false, nil
+	}
+	adoption := e.Params.SaleAdoption(e.State, id, sale, min(sale.Qty, e.State.Position.Qty))
+	if adoption == nil {
+		return false, nil
+	}
+	return true, e.bookSale(adoption)
+}
+
+func (e *Executor) bookSale(sale *core.Adoption) error {
+	if err := e.Command(&core.Command{Adopt: sale}); err != nil {
+		return err
+	}
+	return e.recordStatus(e.State.Open, statusOfSale(sale.ManualSale), queried)
 }
 
 // findSales returns the parts of the listed sells that took the position's coins, and are not booked.

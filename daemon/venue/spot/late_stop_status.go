@@ -2,6 +2,7 @@ package spot
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -17,7 +18,8 @@ import (
 //
 //   - The stop's whole quantity was on hold, and is free now. Late balances would not show that.
 //   - The account has no other coins. If the stop has filled all the same, the exchange rejects the next
-//     order, and the fill is booked when its status arrives: see core.Covered.
+//     order, and the fill is booked when its status arrives: see core.Covered. The owner may buy coins at
+//     any time, so this holds only for orders within venue.ListsLag.
 //
 // Otherwise the next order could sell the owner's coins, so it waits for the status.
 
@@ -33,6 +35,14 @@ type removal struct {
 	balances func(context.Context) (core.Account, error)
 	// holdIsAmbiguous is set if late balances may yet show the end of an earlier stop's hold.
 	holdIsAmbiguous bool
+}
+
+// presumption is a stop that counts as ended only because the account had no other coins.
+type presumption struct {
+	at     time.Time
+	lookup Lookup
+	// sale is what its status has shown as sold after all.
+	sale core.Sale
 }
 
 // noteRemoval notes that the exchange has just responded to the cancel of our stop with r.
@@ -83,14 +93,45 @@ func (v *Venue) soldNothingMore(ctx context.Context, stop venue.Order) bool {
 	if !noneLeft || stop.Booked.Qty > 0 || lot.RoundDown(now.Total()) != locked {
 		return false
 	}
-	v.presumedRemoved = stop.ID
+	v.presumed = presumption{at: r.at, lookup: v.lookup(stop, Unguarded)}
 	return true
+}
+
+// checkPresumption returns an error while a presumed stop may have a fill that is not booked, so that no
+// sell may be submitted. It ends the wait after staleness, because nothing may trap a position.
+func (v *Venue) checkPresumption(ctx context.Context) error {
+	p := &v.presumed
+	if v.lags(p.at) || !venue.Within(v.now(), p.at, staleness) {
+		return nil
+	}
+	unknown := errors.New("the cancelled stop order may have sold coins, and its status is late")
+	r, _ := v.driver.Find(ctx, p.lookup) // Any failure leaves the status unknown.
+	if r == nil || r.State != Closed {
+		return unknown
+	}
+	switch executed, err := r.Executed.Exact(); {
+	case err != nil:
+	case executed == 0:
+		return nil
+	default:
+		p.sale, _ = saleOf(ctx, r, executed) // After a failure, the next sell's try reads it again.
+	}
+	return unknown
+}
+
+// TakeLateFill implements venue.SaleLister.
+func (v *Venue) TakeLateFill() (id string, sale core.Sale) {
+	p := v.presumed
+	if p.sale.Qty > 0 {
+		v.presumed = presumption{}
+	}
+	return p.lookup.ID, p.sale
 }
 
 // repeatCancel cancels a stop again that only the response to its cancel has shown as removed. Call it if
 // the next order lacks its coins. If that response was wrong, the stop would otherwise hold them for good.
 func (v *Venue) repeatCancel(ctx context.Context) {
-	if v.presumedRemoved != "" {
-		_, _ = v.driver.CancelOrder(ctx, v.presumedRemoved) // The order's next try shows whether it has helped.
+	if id := v.presumed.lookup.ID; id != "" {
+		_, _ = v.driver.CancelOrder(ctx, id) // The order's next try shows whether it has helped.
 	}
 }

@@ -30,7 +30,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) (result venue.OrderStatus
 	if err != nil {
 		return v.track(o, v.retryStop(o, v.failed(ctx, o, t, err)))
 	}
-	v.presumedRemoved = ""
+	v.presumed = presumption{}
 	v.stopsRejectedSince = time.Time{}
 	// An exchange that shows a new stop with other terms would otherwise have it replaced without end.
 	v.sent[len(v.sent)-1] = r.shown(t)
@@ -67,6 +67,9 @@ func (v *Venue) prepare(ctx context.Context, o venue.Order) (t Terms, denial *ve
 	refreshReason := BeforeBuy
 	if o.Side == core.Sell {
 		refreshReason = BeforeSell
+		if err := v.checkPresumption(ctx); err != nil {
+			return t, deniedForNow(err)
+		}
 	}
 	if err := v.driver.Refresh(ctx, refreshReason); err != nil {
 		return t, deniedForNow(err)

@@ -82,6 +82,41 @@ func TestLateStatusHidesNoFillOfTheStop(t *testing.T) {
 	}
 }
 
+// The account has no other coins, so the daemon relies on the exchange to reject a sell that is too large. Then
+// the owner buys the dip.
+func TestCoinsBoughtDuringALateStatusAreNotSold(t *testing.T) {
+	for _, interval := range []string{"5s", "24h"} {
+		line := withInitFile("kraken KCS stay none;") + "; tick.interval=" + interval
+		playTrial(t, must(parseTrial(line)), traceOutput(), func(w *swarmWorld) {
+			steps := func(n int) {
+				for range n {
+					w.step()
+				}
+			}
+			w.pushProposal()
+			steps(120)
+			for _, lag := range []string{"oldstatus", "oldbalances"} {
+				kindOf(lag).apply(w.world, "60s")
+			}
+			kindOf("depth").apply(w.world, "0.03")
+			for _, bps := range []int64{-550, -300} {
+				w.price = scale(w.price, bps) / cent * cent
+				w.publish()
+			}
+			kindOf("depth").apply(w.world, "5")
+			steps(20)
+			if !w.holds() {
+				t.Fatalf("%s: want a position that the stop has sold only in part, got none", interval)
+			}
+			w.exchange.(kraken).buyManually(fixed.One / 5)
+			steps(300)
+			if left := w.exchange.books().coins; left != fixed.One/5 || must(replayed(w.ledgerDir())).Position.Qty != 0 {
+				t.Errorf("%s: want only the owner's 0.2 coins, and no position in the ledger, got %s", interval, left)
+			}
+		})
+	}
+}
+
 func TestLongBuysInAnOrdinaryMarket(t *testing.T) {
 	const s = time.Second
 	for _, c := range []struct {

@@ -52,6 +52,9 @@ func (m *OwnersMarket) Query(ctx context.Context, o venue.Order) venue.OrderStat
 	return status
 }
 
+// TakeLateFill implements venue.SaleLister.
+func (*OwnersMarket) TakeLateFill() (string, core.Sale) { return "", core.Sale{} }
+
 // TradesSince implements venue.SaleLister.
 func (m *OwnersMarket) TradesSince(_ context.Context, c core.Covered) (trades []venue.Trade, _ error) {
 	for i, sale := range m.sales {
