@@ -77,6 +77,7 @@ func held(qty string) core.State {
 
 func TestMissedBuyIsAnnouncedWithoutAFlood(t *testing.T) {
 	const (
+		unsent = "No order reached the exchange. The log says why."
 		gaveUp = "Gave up a buy after 3 tries, and bought nothing. No offer met the agent's limit of 2,942.94 USD."
 		advice = " If this happens often, raise economics.slippageBpsLimit, which is 10."
 	)
@@ -96,9 +97,9 @@ func TestMissedBuyIsAnnouncedWithoutAFlood(t *testing.T) {
 		{quietTime, "exec", "1", loop.MissedBuy{}, nil},
 		{quietTime, "exec", "0", thrice, []string{gaveUp + advice}},
 		{quietTime, "inbox", "0", loop.MissedBuy{Tries: 1},
-			[]string{"Gave up a buy after one try, and bought nothing. No order reached the exchange."}},
+			[]string{"Gave up a buy after one try, and bought nothing. " + unsent}},
 		{quietTime, "inbox", "0", loop.MissedBuy{Tries: 1, PriceRose: true}, []string{"Gave up a buy after one try, " +
-			"and bought nothing. The price has risen by more than 1 % since the first try. No order reached the exchange."}},
+			"and bought nothing. The price has risen by more than 1 % since the first try. " + unsent}},
 	} {
 		e := loop.TickEvent{RunStatus: loop.RunStatus{State: new(held(step.held)), Boot: &core.Boot{}}}
 		e.MissedBuy = step.missed

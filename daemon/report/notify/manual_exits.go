@@ -58,6 +58,9 @@ func (n *Notifier) announceManualSale(status loop.RunStatus) {
 		*own = ownCoins{}
 		return
 	}
+	if s.Exit != "" { // The exchange stop may have sold the coins, and its status may be late.
+		return
+	}
 	if own.most == 0 {
 		own.most = n.last.Covered.Surplus
 		own.last = own.most

@@ -88,7 +88,7 @@ func (n *Notifier) announceMissedBuy(e *loop.TickEvent, now time.Time) {
 		return
 	}
 	if missed.Limit == 0 {
-		n.post(Notification{Event: BuyMissed, Text: text + " No order reached the exchange."})
+		n.post(Notification{Event: BuyMissed, Text: text + " No order reached the exchange. The log says why."})
 		return
 	}
 	text += " No offer met the agent's limit of " + n.price(missed.Limit) + "."
