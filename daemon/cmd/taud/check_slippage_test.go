@@ -15,7 +15,8 @@ func TestCheckWarnsOfATightSlippageLimitAtAnExchange(t *testing.T) {
 		if code, _, stderr := runCLI(t, "init", dir, "--mcp"); code != 0 {
 			t.Fatal(stderr)
 		}
-		edits := strings.NewReplacer("mode: Paper", "mode: "+c.mode, "slippageBpsLimit: 50", "slippageBpsLimit: "+c.limit)
+		edits := strings.NewReplacer("mode: Paper", "mode: "+c.mode,
+			"slippageBpsLimit: 50", "slippageBpsLimit: "+c.limit)
 		put(t, dir, "agent.yaml", edits.Replace(readText(t, dir+"/agent.yaml")))
 		put(t, dir, "secrets/kraken/api-key", "KEYkeyKEYkeyKEYkeyKEYkey")
 		put(t, dir, "secrets/kraken/private-key", "U0VDUkVUc2VjcmV0U0VDUkVUc2VjcmV0")
