@@ -81,10 +81,14 @@ func (p *Preflight) Result() (checks preflight.Result, due bool) {
 
 // Block returns a reason not to buy until the preflight has passed.
 func (p *Preflight) Block() core.Block {
-	if _, due := p.Result(); due {
-		return core.Block{Code: reason.PreflightNotPassed}
+	if _, due := p.Result(); !due {
+		return core.Block{}
 	}
-	return core.Block{}
+	// The operator stops a rollout for this code, as it does for the test sell of an open position.
+	if i := slices.IndexFunc(p.result, func(c preflight.Check) bool { return c.CannotSell }); i >= 0 {
+		return core.Block{Code: reason.SellNotPermitted, Detail: core.Clip(p.result[i].Text)}
+	}
+	return core.Block{Code: reason.PreflightNotPassed}
 }
 
 func (p *Preflight) noteTick(e *loop.TickEvent) {

@@ -185,9 +185,9 @@ func TestCheckAddsUpTheCashOfOneExchangeAccount(t *testing.T) {
 		subaccount                       bool
 		code                             int
 	}{
-		{"one key", "500", "eth", "one", "test order, shared balance, exit reads", false, 0},
+		{"one key", "500", "eth", "one", "test order, test sell, shared balance, exit reads", false, 0},
 		{"two keys", "600", "btc", "two", "1,000 USDT is less than the 1,200 USDT in cash", false, 0},
-		{"two subaccounts", "600", "btc", "two", "test order, exit reads", true, 0}, // no shared balance
+		{"two subaccounts", "600", "btc", "two", "test order, test sell, exit reads", true, 0}, // no shared balance
 		{"one key in two Secrets", "500", "btc", "one", "have the same key, but in two Secrets", false, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {

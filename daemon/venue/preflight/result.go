@@ -29,6 +29,8 @@ type Check struct {
 	Text string `json:"text"`
 	// Need is the quote balance that ends a warning of too little cash, and otherwise 0.
 	Need fixed.Value `json:"-"`
+	// CannotSell is true if the check has failed because the venue rejects a test sell.
+	CannotSell bool `json:"-"`
 }
 
 // Result holds the checks of one preflight. It is empty if none has run.

@@ -84,6 +84,45 @@ func TestPreflightThatTimedOutBlamesNoKeyAndIsRepeatedBetweenTicks(t *testing.T)
 	})
 }
 
+// The exchange rejects every immediate sell, as it would those of a faulty release. Buys and stops are right.
+func TestAgentThatCouldNotSellBuysNothing(t *testing.T) {
+	for venue, rejection := range map[string]string{
+		"kraken":  `{"error": ["EGeneral:Invalid arguments:timeinforce"]}`,
+		"binance": `{"code": -1115, "msg": "Invalid timeInForce."}`,
+	} {
+		for _, interval := range []string{"15s", "1h"} {
+			broken := true
+			prepare := func(w *world) {
+				w.intercept = func(rw http.ResponseWriter, r *http.Request, body []byte) bool {
+					form := strings.ToLower(r.URL.RawQuery + string(body))
+					if !broken || !strings.Contains(form, "=sell") || !strings.Contains(form, "=ioc") {
+						return false
+					}
+					if venue == "binance" {
+						rw.WriteHeader(http.StatusBadRequest)
+					}
+					fmt.Fprint(rw, rejection)
+					return true
+				}
+			}
+			s := must(parse(venue + " " + interval + " stop onelong: wait=2m"))
+			r := runPrepared(t, s, s.command(), traceOutput(), prepare, func(w *world) {
+				if fills := w.fills(); fills != "" {
+					t.Errorf("%s: expected no buy, found %q", s, fills)
+				}
+				broken = false
+				w.await(time.Hour, w.holding)
+				if !w.holding() {
+					t.Errorf("%s: expected a buy after the repair, found none", s)
+				}
+			})
+			if r.failure != nil {
+				t.Errorf("%s: %s", s, r.failure)
+			}
+		}
+	}
+}
+
 func TestRepeatedPreflightGivesWayToACommand(t *testing.T) {
 	runPortfolio(t, keying{venue: "binance"}, func(a *portfolioWorld) {
 		a.spec = hourlyTicks
