@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/volume"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -112,12 +113,14 @@ func TestStandbyBecomesTheAgentAndTheOldClaimIsKept(t *testing.T) {
 	w.must(w.c.Get(w.ctx, w.key(originalName), service))
 	claim := &corev1.PersistentVolumeClaim{}
 	w.must(w.c.Get(w.ctx, w.key(standbyName), claim))
-	terms := pod.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms
+	avoided := pod.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution[0].Preference
+	shunned := pod.Spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution[0].LabelSelector
 	got := map[string]string{
 		"status":  w.resource().Status.Daemon.Pod,
 		"service": service.Spec.Selector[appsv1.StatefulSetPodNameLabel],
 		"anchors": claim.Annotations[desired.AnnotationAnchors],
-		"avoids":  terms[0].MatchFields[0].Values[0],
+		"avoids":  avoided.MatchFields[0].Values[0],
+		"shuns":   shunned.MatchLabels[appsv1.StatefulSetPodNameLabel],
 	}
 	_, got["advice"], _ = strings.Cut(w.condition(v1alpha1.ConditionVolumeKept).Message, ", run ")
 	for _, v := range pod.Spec.Volumes {
@@ -130,6 +133,7 @@ func TestStandbyBecomesTheAgentAndTheOldClaimIsKept(t *testing.T) {
 		"service": standbyName + "-0",
 		"anchors": w.claim().Annotations[desired.AnnotationAnchors],
 		"avoids":  w.ns,
+		"shuns":   originalName + "-0",
 		"advice":  "kubectl delete pvc --wait=false -n " + w.ns + " " + originalName,
 		"mounts":  standbyName,
 	}
@@ -150,6 +154,49 @@ func TestStandbyBecomesTheAgentAndTheOldClaimIsKept(t *testing.T) {
 	w.settle()
 	w.expectNo(v1alpha1.ConditionVolumeKept)
 	w.expectInstances(standbyName, standbyName)
+}
+
+func TestStandbyOutwaitsAnAutoscaler(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.clock.SetTime(time.Now()) // The API server stamps the standby's creation with the real time.
+	w.witnessed()
+	w.later(20 * time.Second)
+	w.settle()
+	set := &appsv1.StatefulSet{}
+	w.must(w.c.Get(w.ctx, w.key(standbyName), set))
+	pod := &corev1.Pod{ObjectMeta: set.Spec.Template.ObjectMeta, Spec: set.Spec.Template.Spec}
+	pod.Namespace = w.ns
+	pod.Name = standbyName + "-0"
+	w.must(w.c.Create(w.ctx, pod))
+	pod.Status.Conditions = []corev1.PodCondition{{
+		Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/1 nodes are available",
+	}}
+	w.must(w.c.Status().Update(w.ctx, pod))
+	w.later(3 * time.Minute)
+	w.settle()
+	expectSets := func(want ...string) {
+		t.Helper()
+		if diff := cmp.Diff(want, w.instances().Sets); diff != "" {
+			t.Errorf("StatefulSets (-want +got):\n%s", diff)
+		}
+	}
+	expectSets(originalName, standbyName)
+	if c := w.condition(v1alpha1.ConditionReady); !strings.Contains(c.Message, "waits for a node") {
+		t.Errorf("want a message that the standby waits for a node, got %q", c.Message)
+	}
+
+	// The new node gets the volume, and as much time as a first standby would, which is half of the silence.
+	claim := &corev1.PersistentVolumeClaim{}
+	w.must(w.c.Get(w.ctx, w.key(standbyName), claim))
+	claim.Annotations[volume.AnnotationSelectedNode] = "new"
+	w.must(w.c.Update(w.ctx, claim))
+	w.later(time.Minute)
+	w.settle()
+	expectSets(originalName, standbyName)
+	w.later(5 * time.Minute)
+	w.pass()
+	expectSets(originalName, agentName+"-taud-2") // That node is dead too.
 }
 
 func TestStoppedStandbyLosesItsClaimOnlyIfItNeverLedLong(t *testing.T) {

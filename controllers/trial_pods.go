@@ -47,7 +47,8 @@ func (a *applier) trial(ctx context.Context) (done status.Result) {
 			done = status.Join(done, a.remove(ctx, pod))
 		}
 	}
-	if a.plan.Trial.Create == "" {
+	// The trial pod has the daemon's Secrets, so it needs the daemon's NetworkPolicy too.
+	if a.plan.Trial.Create == "" || a.observed.NoNetworkPolicy {
 		return done
 	}
 	created := a.configMaps(ctx)
@@ -122,8 +123,10 @@ func (a *applier) trialNodes(ctx context.Context) (*corev1.NodeSelector, error) 
 	}
 	volume := &corev1.PersistentVolume{}
 	switch err := a.Live.Get(ctx, client.ObjectKey{Name: o.Claim.Spec.VolumeName}, volume); {
-	case apierrors.IsForbidden(err): // an operator with namespaced permissions must assume a local volume
+	case apierrors.IsForbidden(err) && o.PodEdited(): // With namespaced permissions, assume a local volume.
 		return present, nil
+	case apierrors.IsForbidden(err): // The placement is the same, and no autoscaler helps a pod that names its node.
+		return nil, nil
 	case client.IgnoreNotFound(err) != nil:
 		return nil, fmt.Errorf("get PersistentVolume %s: %w", o.Claim.Spec.VolumeName, err)
 	case volume.Spec.NodeAffinity == nil:

@@ -213,13 +213,21 @@ func TestTrialPodMustFitTheNodesOfTheVolume(t *testing.T) {
 			s.Engine.Tau = &v1alpha1.TauBinarySpec{ClaimName: "tau"}
 		})
 	}
+	movePod := func(w *world) {
+		forbidVolumes(w)
+		w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.NodeSelector = map[string]string{"disk": "fast"} })
+	}
+	inZone := func(*world) *corev1.NodeSelector { return zone }
+	anywhere := func(*world) *corev1.NodeSelector { return nil }
+	ownNode := func(w *world) *corev1.NodeSelector { return desired.OnlyNode(w.pod().Spec.NodeName) }
 	for name, c := range map[string]struct {
-		given   func(*world)
-		ownNode bool
+		given func(*world)
+		want  func(*world) *corev1.NodeSelector
 	}{
-		"a volume in a zone":          {func(*world) {}, false},
-		"no right to read the volume": {forbidVolumes, true},
-		"a claim with the Tau binary": {tauClaim, true},
+		"a volume in a zone":                         {func(*world) {}, inZone},
+		"no right to read the volume":                {forbidVolumes, anywhere},
+		"no right to read it, and another placement": {movePod, ownNode},
+		"a claim with the Tau binary":                {tauClaim, ownNode},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -230,12 +238,11 @@ func TestTrialPodMustFitTheNodesOfTheVolume(t *testing.T) {
 			c.given(w)
 			w.edit(tighterStop)
 			w.settle()
-			want := zone
-			if c.ownNode {
-				want = desired.OnlyNode(w.pod().Spec.NodeName)
+			var got *corev1.NodeSelector
+			if affinity := w.trialPod().Spec.Affinity; affinity != nil && affinity.NodeAffinity != nil {
+				got = affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 			}
-			got := w.trialPod().Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
-			if diff := cmp.Diff(want, got); diff != "" {
+			if diff := cmp.Diff(c.want(w), got); diff != "" {
 				t.Errorf("nodes of the trial pod (-want +got):\n%s", diff)
 			}
 		})

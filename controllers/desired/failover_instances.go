@@ -4,9 +4,11 @@ import (
 	"strconv"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
+	applymeta "k8s.io/client-go/applyconfigurations/meta/v1"
 )
 
 // An instance is a StatefulSet and a volume claim of the same name. An agent begins as instance 0, and
@@ -42,30 +44,32 @@ func InstanceOf(name, child string) (n int, is bool) {
 	return n, true
 }
 
-// PlaceStandby keeps a standby's pod off the unresponsive daemon's node, which the scheduler may still
-// consider healthy. It also shortens the pod's toleration of an unreachable node, because only
-// eviction shows the operator that the standby's node died. Both settings remain until the pod is
-// replaced.
-func PlaceStandby(pod *applycore.PodSpecApplyConfiguration, silentNode string) {
+// PlaceStandby keeps a standby's pod away from the unresponsive daemon's pod, whose node the scheduler may
+// still consider healthy. It also shortens the pod's toleration of an unreachable node, because only
+// eviction shows the operator that the standby's node died. These settings remain until the pod is
+// replaced. silentNode may be "".
+//
+// The node itself is only avoided by preference, for the case that the silent pod is gone. Karpenter adds no
+// node for a pod that requires anything of a node's name, whether by matchFields or by the hostname label.
+func PlaceStandby(pod *applycore.PodSpecApplyConfiguration, silentPod, silentNode string) {
 	pod.WithTolerations(applycore.Toleration().
 		WithKey(corev1.TaintNodeUnreachable).
 		WithOperator(corev1.TolerationOpExists).
 		WithEffect(corev1.TaintEffectNoExecute).
 		WithTolerationSeconds(unreachableSeconds))
+	affinity := ensure(&pod.Affinity)
+	silent := applymeta.LabelSelector().WithMatchLabels(map[string]string{appsv1.StatefulSetPodNameLabel: silentPod})
+	ensure(&affinity.PodAntiAffinity).WithRequiredDuringSchedulingIgnoredDuringExecution(
+		applycore.PodAffinityTerm().WithTopologyKey(corev1.LabelHostname).WithLabelSelector(silent))
 	if silentNode == "" {
 		return
 	}
-	affinity := ensure(&ensure(&pod.Affinity).NodeAffinity)
-	required := ensure(&affinity.RequiredDuringSchedulingIgnoredDuringExecution)
-	if len(required.NodeSelectorTerms) == 0 {
-		required.WithNodeSelectorTerms(applycore.NodeSelectorTerm())
-	}
-	for i := range required.NodeSelectorTerms {
-		required.NodeSelectorTerms[i].WithMatchFields(applycore.NodeSelectorRequirement().
-			WithKey(metav1.ObjectNameField).
-			WithOperator(corev1.NodeSelectorOpNotIn).
-			WithValues(silentNode))
-	}
+	otherNodes := applycore.NodeSelectorTerm().WithMatchFields(applycore.NodeSelectorRequirement().
+		WithKey(metav1.ObjectNameField).
+		WithOperator(corev1.NodeSelectorOpNotIn).
+		WithValues(silentNode))
+	ensure(&affinity.NodeAffinity).WithPreferredDuringSchedulingIgnoredDuringExecution(
+		applycore.PreferredSchedulingTerm().WithWeight(100).WithPreference(otherNodes))
 }
 
 // ensure returns *p, which it first allocates if it is nil.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/volume"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
@@ -24,7 +25,8 @@ import (
 //  2. The Lease decides. If the original reports again, the standby stops. If the standby reports Running,
 //     its claim gets the anchors, which makes it the agent, and the original stops.
 //  3. No claim is deleted whose daemon may have held the Lease, and no pod is force-deleted.
-//  4. A standby is replaced if no kubelet has it in time, or if the template changes.
+//  4. A standby is replaced if its node does not start it in time, or if the template changes. It may wait
+//     for a node for any time, because an autoscaler adds one only for a pod that keeps waiting.
 //  5. KeptPerDay kept claims that are younger than a day stop further standbys.
 
 const (
@@ -47,6 +49,24 @@ type Instance struct {
 	Set   *appsv1.StatefulSet
 	Pod   *corev1.Pod
 	Claim *corev1.PersistentVolumeClaim
+}
+
+// WaitsForNode reports whether the instance's pod fits no node, although its volume would go along. Once the
+// scheduler has chosen a node for the volume, the pod waits for that node, which may be dead.
+func (i Instance) WaitsForNode() bool {
+	pod := i.Pod
+	if pod == nil || i.Claim == nil || !unschedulable(pod) {
+		return false
+	}
+	tiedByVolume := i.Claim.Spec.VolumeName != "" && slices.ContainsFunc(pod.Status.Conditions, blamesVolume)
+	return !tiedByVolume && i.Claim.Annotations[volume.AnnotationSelectedNode] == ""
+}
+
+// unschedulable reports whether the scheduler has found no node for the pod.
+func unschedulable(pod *corev1.Pod) bool {
+	return pod.Spec.NodeName == "" && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse
+	})
 }
 
 // Failover is the plan for the standby and for earlier instances, by their numbers in
@@ -157,6 +177,11 @@ func (o *Observed) Silence() time.Duration {
 // observeSilence starts or restarts the clock of Silence.
 func (o *Observed) observeSilence() {
 	m := &o.Memory
+	for _, i := range o.Others {
+		if i.WaitsForNode() {
+			m.standbyWaited = o.Now
+		}
+	}
 	switch {
 	case o.LiveReplicas() == 0 || o.silenceExplained():
 		m.silentSince = time.Time{}
@@ -215,15 +240,16 @@ func markedNotReady(c corev1.PodCondition) bool {
 }
 
 // mayStillWin reports whether a standby is worth keeping: it has the approved template, and a kubelet
-// has accepted its pod or still has time to. That time doubles with each standby, so that slow
-// storage succeeds and a full cluster wastes few volumes.
+// has accepted its pod or still has time to. That time begins when the pod no longer waits for a node. It
+// doubles with each standby, so that slow storage succeeds.
 func (o *Observed) mayStillWin(standby Instance) bool {
 	template, err := desired.ApprovedTemplate(standby.Set)
 	if err != nil || template.Digest != o.Applied.Digest || standby.Pod != nil && standby.Pod.DeletionTimestamp != nil {
 		return false
 	}
 	accepted := standby.Pod != nil && len(standby.Pod.Status.ContainerStatuses) > 0
-	return accepted || o.Now.Sub(standby.Set.CreationTimestamp.Time) < max(standbyStart, o.Silence()/2)
+	waited := min(o.Now.Sub(standby.Set.CreationTimestamp.Time), o.Now.Sub(o.Memory.standbyWaited))
+	return accepted || standby.WaitsForNode() || waited < max(standbyStart, o.Silence()/2)
 }
 
 // AnchorsToMove returns the anchors to copy to a standby that took over. The standby restored only the

@@ -157,6 +157,9 @@ func (o *Observed) trialNames() (names []string) {
 
 func (o *Observed) programEdited() bool { return o.editedFrom().program != o.Inputs.program }
 
+// PodEdited reports whether the user has edited spec.pod since the approved template.
+func (o *Observed) PodEdited() bool { return o.editedFrom().pod != o.Inputs.pod }
+
 // TrialPod returns the trial pod with that name, or nil.
 func (o *Observed) TrialPod(name string) *corev1.Pod {
 	if i := slices.IndexFunc(o.TrialPods, func(pod *corev1.Pod) bool { return pod.Name == name }); i >= 0 {
@@ -182,9 +185,9 @@ func (o *Observed) judgeTrial(pod *corev1.Pod) trialResult {
 	ended := c.State.Terminated
 	patience := LongestFailure
 	// A Tau binary needs minutes to start. So may a strategy, and a new version would never pass if its
-	// late pods were deleted each time.
+	// late pods were deleted each time. An autoscaler needs minutes too, and removes a node that nothing waits for.
 	startsTau := c.Name == desired.ContainerName && o.TauDaemon.Spec.Engine.Tau != nil
-	if c.State.Running != nil && (startsTau || o.NewVersion()) {
+	if c.State.Running != nil && startsTau || o.NewVersion() && (c.State.Running != nil || unschedulable(pod)) {
 		patience = LongestStart
 	}
 	age := o.Now.Sub(pod.CreationTimestamp.Time)
@@ -199,7 +202,7 @@ func (o *Observed) judgeTrial(pod *corev1.Pod) trialResult {
 		return trialFailed
 	case age < patience:
 		return trialRunning
-	case c.State.Running != nil && !o.Stranded(pod), c.State.Waiting != nil && age < LongestStart:
+	case c.State.Running != nil && !o.Stranded(pod), (c.State.Waiting != nil || unschedulable(pod)) && age < LongestStart:
 		return trialLate
 	}
 	return trialFailed // it may be tied to a node that has died, or that the daemon has left
@@ -273,7 +276,7 @@ func (o *Observed) TrialChecks(approved *v1alpha1.TauDaemonSpec) desired.TrialCh
 	}
 	// Another image, proxy, node, label or deadline can cut a pod off from sources that the daemon reaches now.
 	otherImage := o.Applied != nil && o.Applied.Image != o.Wanted.Template.Image
-	otherPod := otherImage || !o.Edited() || was.pod != o.Inputs.pod
+	otherPod := otherImage || !o.Edited() || o.PodEdited()
 	r := o.ReportState.Current()
 	checks.Prices = checks.Sources || otherPod && r != nil && r.OracleFresh
 	strategy := o.TrialPod(desired.StrategyTrialName(o.TauDaemon.Name))

@@ -90,6 +90,14 @@ func ended(container string, code int32, reason, message string) corev1.Containe
 	}}
 }
 
+// withoutNode adds the daemon's trial pod, for which the scheduler has found no node for that long.
+func withoutNode(age time.Duration) func(*observed) {
+	return together(onTrial(corev1.ContainerStatus{}, age), func(o *observed) {
+		o.TrialPods[0].Spec.NodeName = ""
+		o.TrialPods[0].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: "False"}}
+	})
+}
+
 // failedAgo records a failure of the wanted template.
 func failedAgo(d time.Duration) func(*observed) {
 	return func(o *observed) {
@@ -166,7 +174,11 @@ func TestTemplateWaitsForItsTrial(t *testing.T) {
 		{"a rejected pod waits", editPlacement, failedAgo(29 * time.Second), "old TrialFailed"},
 		{"a late pod stays", editPlacement, together(failedAgo(time.Hour), onTrial(running(daemon), 2*time.Minute)),
 			"old TrialFailed keep-taud-trial"},
-		{"a late pod without a node goes", editPlacement,
+		{"a pod waits for an autoscaler", editPlacement, together(failedAgo(time.Hour), withoutNode(599*time.Second)),
+			"old TrialFailed keep-taud-trial"},
+		{"no node has come", editPlacement, together(failedAgo(time.Hour), withoutNode(600*time.Second)),
+			"old TrialFailed"},
+		{"a late pod without a kubelet goes", editPlacement,
 			together(failedAgo(time.Hour), onTrial(corev1.ContainerStatus{}, 2*time.Minute)), "old TrialFailed"},
 		{"a late pod on a dead node goes", editPlacement,
 			together(failedAgo(time.Hour), onTrial(running(daemon), 2*time.Minute), func(o *observed) {
@@ -245,6 +257,7 @@ func TestTemplateWaitsForItsTrial(t *testing.T) {
 		{"it has no slot", upgrade, noSlot, "old WaitingForRolloutSlot"},
 		{"it starts slowly", upgrade, onTrial(running(daemon), 9*time.Minute),
 			"old OnTrial keep-taud-trial reduce-only"},
+		{"it waits for a node", upgrade, withoutNode(9 * time.Minute), "old OnTrial keep-taud-trial reduce-only"},
 		{"its failure leaves no pod", upgrade, crashed, "old TrialFailed"},
 		{"its retry waits for a slot", upgrade, together(failedAgo(time.Minute), noSlot), "old TrialFailed"},
 		{"it may fix a failed update", upgrade, updateFailed,

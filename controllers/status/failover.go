@@ -59,6 +59,9 @@ func standbyProgress(v view) string {
 		return "can't be created (" + v.done.Err.Error() + ")"
 	case standby.Set == nil:
 		return "is about to be created"
+	case standby.WaitsForNode():
+		return "waits for a node, because " + plan.PodFailure(standby.Pod) + ". Unless an autoscaler is adding one, " +
+			"add a node or make room on one"
 	case plan.PodFailure(standby.Pod) != "":
 		return "does not run yet, because " + plan.PodFailure(standby.Pod)
 	case r != nil && r.Phase == v1alpha1.PhaseHalted:

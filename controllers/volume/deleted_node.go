@@ -15,8 +15,8 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// annotationSelectedNode names, on a claim, the node for which its volume was provisioned.
-const annotationSelectedNode = "volume.kubernetes.io/selected-node"
+// AnnotationSelectedNode names, on a claim, the node for which its volume was provisioned.
+const AnnotationSelectedNode = "volume.kubernetes.io/selected-node"
 
 // Node returns the only node that can mount the claim's volume, and whether it has been deleted. It
 // returns "" if the claim has no volume, or if that may follow a pod to another node.
@@ -27,7 +27,7 @@ func Node(
 	ctx context.Context, c client.Reader, td *v1alpha1.TauDaemon, claim *corev1.PersistentVolumeClaim,
 ) (name string, deleted bool, err error) {
 	daemon := cmp.Or(td.Status.Daemon, &v1alpha1.DaemonStatus{})
-	name = cmp.Or(claim.Annotations[annotationSelectedNode], daemon.Node)
+	name = cmp.Or(claim.Annotations[AnnotationSelectedNode], daemon.Node)
 	if name == "" || claim.Spec.VolumeName == "" {
 		return "", false, nil
 	}
