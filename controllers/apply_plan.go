@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -31,23 +32,17 @@ type applier struct {
 
 // apply executes the plan. If a step fails, the remaining steps still run: a volume that cannot
 // grow must not prevent a suspend. But a pod is deleted only when everything that its successor
-// needs is in place.
+// needs is in place: see child_rejections.go.
 func (r *TauDaemonReconciler) apply(ctx context.Context, o *plan.Observed, p *plan.Plan) status.Result {
-	steps := []step{(*applier).applyCommands, (*applier).anchors}
+	var writes []write
 	switch {
 	case !o.TauDaemon.DeletionTimestamp.IsZero():
-		steps = append(steps, (*applier).stop, (*applier).release)
+		writes = deletionWrites
 	case !p.HandsOff:
-		steps = append(steps,
-			(*applier).children,
-			(*applier).explainMissingPods,
-			(*applier).startProof,
-			(*applier).moveStrategy,
-		)
+		writes = agentWrites
 	}
-	steps = append(steps, (*applier).failover, (*applier).applyPDB, (*applier).giveUp)
 	a := applier{TauDaemonReconciler: r, observed: o, plan: p}
-	done := a.run(ctx, steps)
+	done := a.run(ctx, slices.Concat(firstWrites, writes, lastWrites))
 	done.Rejected, done.Err = classify(done.Err)
 	if done.Err != nil {
 		done.Err = fmt.Errorf("apply children of TauDaemon %s/%s: %w",
@@ -57,10 +52,10 @@ func (r *TauDaemonReconciler) apply(ctx context.Context, o *plan.Observed, p *pl
 }
 
 // run runs the steps in order, and joins their results.
-func (a *applier) run(ctx context.Context, steps []step) (done status.Result) {
+func (a *applier) run(ctx context.Context, writes []write) (done status.Result) {
 	next := *a
-	for _, s := range steps {
-		done = status.Join(done, s(&next, ctx))
+	for _, w := range writes {
+		done = status.Join(done, w.run(ctx, &next))
 		next.before = status.Join(a.before, done)
 		next.plan = a.plan.After(a.observed, done.Failures)
 	}

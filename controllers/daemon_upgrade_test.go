@@ -604,7 +604,7 @@ func TestUpgradeRestartsOnlyAgentsAtRestAFewAtATimeLong(t *testing.T) {
 }
 
 // TestReleaseThatCannotSellReachesThreeAgentsLong also runs the command with which the status says that an
-// administrator can pass over an agent.
+// administrator can pass over an agent. The cluster rejects budgets, which each restart asks for.
 func TestReleaseThatCannotSellReachesThreeAgentsLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
@@ -614,6 +614,7 @@ func TestReleaseThatCannotSellReachesThreeAgentsLong(t *testing.T) {
 		w.running(plantest.OnKraken(fmt.Sprint("account-", i)))
 	}
 	first.upgradeOperator(nextImage)
+	first.denyApplies("PodDisruptionBudget")
 	var upgraded []*world
 	settle := func() {
 		for range 12 {
@@ -629,6 +630,10 @@ func TestReleaseThatCannotSellReachesThreeAgentsLong(t *testing.T) {
 	settle()
 	if len(upgraded) != plan.AgentsAtOnce {
 		t.Fatalf("expected the release on %d agents, found %d", plan.AgentsAtOnce, len(upgraded))
+	}
+	if ready := upgraded[0].condition(v1alpha1.ConditionReady).Message; !regexp.MustCompile(
+		`began with the upgrade.*helm rollback.*API key`).MatchString(ready) {
+		t.Errorf("expected the upgrade as the first suspect, and the way back, found %q", ready)
 	}
 	waiting := all[slices.IndexFunc(all, func(w *world) bool { return !slices.Contains(upgraded, w) })]
 	message := meta.FindStatusCondition(waiting.resource().Status.Conditions, v1alpha1.ConditionUpToDate).Message
@@ -655,7 +660,9 @@ func (w *world) playReleaseThatCannotSell() (started bool) {
 	case w.pod().DeletionTimestamp != nil:
 		w.endPod()
 		w.pass()
-		next := w.goodReport(w.startPod())
+		pod := w.startPod()
+		w.pass() // The position is unknown now, so the operator wants a budget.
+		next := w.goodReport(pod)
 		next.Epoch = said.Epoch + 1
 		next.Probing = true
 		w.report(next)

@@ -12,31 +12,41 @@ import (
 func (a *applier) service(ctx context.Context) status.Result {
 	before, err := ofOldPod(ctx, a, a.observed.Service)
 	if err != nil {
-		return optionalIf(true, failed(err))
+		return failed(err)
 	}
 	want := desired.BuildService(a.observed.TauDaemon, a.observed.InstanceName(), before)
-	return optionalIf(true, applyChild(ctx, a, a.observed.Service, want))
+	return applyChild(ctx, a, a.observed.Service, want)
 }
 
-// networkPolicy applies the daemon's NetworkPolicy. While a pod runs, a rejected change blocks the
-// rollout only if the existing policy would deny the next pod's connections, which it may need to
-// sell.
+// networkPolicy applies the daemon's NetworkPolicy.
 func (a *applier) networkPolicy(ctx context.Context) status.Result {
 	o := a.observed
+	switch {
+	case a.Network.Disabled:
+		return a.remove(ctx, o.NetworkPolicy)
+	case o.Wanted == nil:
+		return status.Result{}
+	}
 	before, err := ofOldPod(ctx, a, o.NetworkPolicy)
 	if err != nil {
 		return failed(err)
 	}
-	admitted := before == nil || o.Wanted == nil || desired.Admits(before, o.TauDaemon, o.Wanted.Addresses())
-	optional := o.LiveReplicas() > 0 && admitted
-	switch {
-	case a.Network.Disabled:
-		return optionalIf(optional, a.remove(ctx, o.NetworkPolicy))
-	case o.Wanted == nil:
-		return status.Result{}
-	}
 	want := desired.BuildNetworkPolicy(o.TauDaemon, o.Wanted.Addresses(), a.Network, before)
-	return optionalIf(optional, applyChild(ctx, a, o.NetworkPolicy, want))
+	return applyChild(ctx, a, o.NetworkPolicy, want)
+}
+
+// needsNetworkPolicy reports whether a pod is about to start that needs the rejected write of the
+// NetworkPolicy. Either the policy is missing, or it would deny connections that this pod may need to sell.
+func (a *applier) needsNetworkPolicy(ctx context.Context) bool {
+	o := a.observed
+	switch {
+	case o.LiveReplicas() == 0:
+		return true
+	case o.Wanted == nil || o.PodDigest() == o.Wanted.Template.Digest:
+		return false
+	}
+	before, err := ofOldPod(ctx, a, o.NetworkPolicy)
+	return err != nil || before == nil || !desired.Admits(before, o.TauDaemon, o.Wanted.Addresses())
 }
 
 // ofOldPod returns the full object for a cached child if the pod does not run the wanted template

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -17,8 +18,38 @@ import (
 //
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch;delete
 
-// applyPDB creates, updates or deletes the PodDisruptionBudget.
-func (a *applier) applyPDB(ctx context.Context) status.Result {
+// applyPDB creates, updates or deletes the PodDisruptionBudget. Many clusters reject a budget that allows no
+// disruption, and the agent's owner can't change that. So such a rejection gets one warning, and stalls nothing.
+func (a *applier) applyPDB(ctx context.Context) (done status.Result) {
+	was := a.observed.Memory.Budget
+	wanted := a.plan.DisruptionBudget
+	next := was
+	if !wanted || was.Cause == "" || a.observed.Now.Sub(was.Tried) >= plan.RejectionRetry {
+		done = a.writePDB(ctx)
+		switch {
+		case !wanted:
+			next = plan.BudgetRejection{Warned: was.Warned}
+		case done.Err == nil:
+			next = plan.BudgetRejection{}
+		case podRejected(done.Err):
+			next.Cause = done.Err.Error()
+			next.Tried = a.observed.Now
+			next.Lasts = was.Cause != ""
+			done = status.Result{}
+		}
+	}
+	if next.Lasts && !next.Warned {
+		next.Warned = true
+		done.Events = []status.Event{{
+			Type: corev1.EventTypeWarning, Reason: plan.ReasonBudgetRejected, Action: "Protect", Message: next.Warning(),
+		}}
+	}
+	done.Learned.Budget = &next
+	done.Learned.Retry = next.Cause != ""
+	return done
+}
+
+func (a *applier) writePDB(ctx context.Context) status.Result {
 	td := a.observed.TauDaemon
 	wanted := a.plan.DisruptionBudget
 	name := desired.ChildName(td.Name)

@@ -11,7 +11,9 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -59,6 +61,8 @@ type walk struct {
 	backupLost bool
 	// outdatedSince is since when no pod has had the operator's image, or zero.
 	outdatedSince time.Time
+	// refused has the writes of the operator that an admission policy rejects, such as "apply Service".
+	refused map[string]bool
 }
 
 func newWalk(t *testing.T, agent string) *walk {
@@ -70,9 +74,11 @@ func newWalk(t *testing.T, agent string) *walk {
 		approved:  &desired.Template{},
 		admitted:  map[string]bool{},
 		deleted:   map[string]bool{},
+		refused:   map[string]bool{},
 	}
 	w.holdsTrials = true
 	w.stampCreations()
+	w.admitWrites()
 	w.must(w.c.Create(w.ctx, w.script("works")))
 	w.create(func(s *v1alpha1.TauDaemonSpec) {
 		liveOnKraken(s)
@@ -106,6 +112,27 @@ func (w *walk) stampCreations() {
 				o.SetCreationTimestamp(metav1.NewTime(created[o.GetUID()]))
 			}
 			return err
+		},
+	})
+}
+
+// admitWrites rejects the writes in w.refused. Only the operator applies, or deletes with a precondition.
+func (w *walk) admitWrites() {
+	denied := apierrors.NewBadRequest("denied by a policy")
+	w.c = interceptor.NewClient(w.c.(client.WithWatch), interceptor.Funcs{
+		Apply: func(
+			ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, opts ...client.ApplyOption,
+		) error {
+			if w.refused["apply "+kindOfAny(o)] {
+				return denied
+			}
+			return c.Apply(ctx, o, opts...)
+		},
+		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
+			if len(opts) > 0 && w.refused["delete "+kindOfAny(o)] {
+				return denied
+			}
+			return c.Delete(ctx, o, opts...)
 		},
 	})
 }

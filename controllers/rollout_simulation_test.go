@@ -26,13 +26,15 @@ import (
 )
 
 // This file is a simulation of rollouts. A walk is a list of events, which it plays against the reconciler and a
-// real API server. It checks five promises:
+// real API server. It checks these promises:
 //
 //  1. No template is approved without a passed trial, apart from the exceptions in mayApproveUntried.
 //  2. While edited limits or specs are not in force, the agent buys nothing, and is not UpToDate.
 //  3. The approved template has its ConfigMaps, unless a user deleted one that the spec no longer gives.
 //  4. Once the user has corrected everything, the agent becomes Ready, and nothing is left over.
 //  5. A new version waits a day for a sole guard, however long an edit was held before.
+//  6. A rejected write that the next pod does not need holds up no edit and no new version.
+//  7. No pod is tried or replaced while the daemon's NetworkPolicy is missing.
 //
 // The first word of a walk names the agent, and each further word an event. After an event the operator
 // reconciles until it has nothing to do. With the suffix /0 or /1, it reconciles only that often.
@@ -81,6 +83,13 @@ var walkEvents = map[string]func(*walk){
 	"drain":   (*walk).drain,
 	"scale-0": (*walk).scaleToZero,
 
+	"refuse-budget":  refuses("apply PodDisruptionBudget"),
+	"refuse-service": refuses("apply Service"),
+	"refuse-pruning": refuses("delete ConfigMap"),
+	"refuse-policy":  refuses(policyWrite),
+	"admit":          func(w *walk) { clear(w.refused) },
+	"admit-policy":   func(w *walk) { delete(w.refused, policyWrite) },
+
 	"orphan":            (*walk).orphan,
 	"delete-set":        func(w *walk) { w.remove(daemonName, &appsv1.StatefulSet{}) },
 	"delete-role":       func(w *walk) { w.remove(daemonName, &rbacv1.Role{}, &rbacv1.RoleBinding{}) },
@@ -92,6 +101,13 @@ var walkEvents = map[string]func(*walk){
 	"delete-strategy": func(w *walk) {
 		w.remove(strategyName, &appsv1.StatefulSet{}, &corev1.Service{}, &networkingv1.NetworkPolicy{})
 	},
+}
+
+// policyWrite is the only write that a walk refuses and a pod needs.
+const policyWrite = "apply NetworkPolicy"
+
+func refuses(write string) func(*walk) {
+	return func(w *walk) { w.refused[write] = true }
 }
 
 func edits(change func(*v1alpha1.TauDaemonSpec)) func(*walk) {
@@ -115,6 +131,8 @@ func TestRolloutWalksThatOnceFailed(t *testing.T) {
 		"paper-script bad-script trial trial delete-strategy delete-set/0 pods pods orphan",
 		"paper tighten typo delete-role/0 orphan trial",
 		"paper good-script/0 upgrade/0 tighten drain pods",
+		"live refuse-budget refuse-service buy delete-network tighten trial pods",
+		"live refuse-policy delete-network tighten trial pods",
 	} {
 		t.Run(events, func(t *testing.T) {
 			t.Parallel()
@@ -164,12 +182,15 @@ func playWalk(t *testing.T, events string) {
 	agent, rest, _ := strings.Cut(events, " ")
 	w := newWalk(t, agent)
 	w.play(rest)
-	w.play("fix/0 valid/0 allowed/0 resume/0 upgrade/0 sell/0 good-script")
+	w.play("fix/0 valid/0 allowed/0 resume/0 upgrade/0 sell/0 admit-policy/0 good-script")
 	var left string
 	for range 8 {
 		w.play("trial trial pods pods")
+		if len(w.refused) > 0 && w.hasLatestPod() {
+			w.play("admit pods pods")
+		}
 		left = w.leftOver()
-		if left == "" {
+		if left == "" && len(w.refused) == 0 {
 			return
 		}
 		if w.daemon() == nil && strings.Contains(left, "set mode back to Live") {
@@ -178,6 +199,16 @@ func playWalk(t *testing.T, events string) {
 		w.play("wait")
 	}
 	w.fail("everything is corrected, but " + left)
+}
+
+// hasLatestPod reports whether the daemon runs with the operator's image and the latest stop-loss.
+func (w *walk) hasLatestPod() bool {
+	pod := w.daemon()
+	return pod != nil && pod.Spec.Containers[0].Image == w.r.Settings.Image && w.hasLatestStop(pod)
+}
+
+func (w *walk) hasLatestStop(pod *corev1.Pod) bool {
+	return strings.Contains(w.mounted[pod.UID], fmt.Sprint("stopLossBps: ", *w.resource().Spec.Risk.StopLossBps))
 }
 
 func (w *walk) play(events string) {
@@ -208,13 +239,18 @@ func (w *walk) fail(promise string) {
 	w.t.Fatalf("%s\nrepeat it with -run 'TestRolloutWalks$' -walk '%s'", promise, strings.Join(w.played, " "))
 }
 
-// reconcile runs one reconcile, checks promises 1, 2 and 5, and reports whether the operator wrote anything.
+// reconcile runs one reconcile, checks promises 1, 2, 5 and 7, and reports whether the operator wrote anything.
 func (w *walk) reconcile() (wrote bool) {
 	before := w.snapshot()
 	w.r.Allowed.TauClaims = []string{w.ns + "/tau"}
 	writes, err := w.tryPass()
-	if err != nil {
+	if err != nil && !(w.refused[policyWrite] && strings.Contains(err.Error(), policyWrite)) {
 		w.fail(err.Error())
+	}
+	writes = slices.DeleteFunc(writes, func(write string) bool { return w.refused[write] })
+	replaced := before.pod != nil && before.pod.DeletionTimestamp == nil && w.podIsLeaving()
+	if (replaced || slices.Contains(writes, "create Pod")) && child[networkingv1.NetworkPolicy](w, daemonName) == nil {
+		w.fail("a pod is tried or replaced without its NetworkPolicy")
 	}
 	w.events()
 	w.later(time.Second)
@@ -227,6 +263,11 @@ func (w *walk) reconcile() (wrote bool) {
 	w.checkLimits(before.pod)
 	w.checkWait(before)
 	return len(writes) > 0
+}
+
+func (w *walk) podIsLeaving() bool {
+	pod := child[corev1.Pod](w, daemonName+"-0")
+	return pod == nil || pod.DeletionTimestamp != nil
 }
 
 // snapshot is what a reconcile finds.
@@ -270,8 +311,7 @@ func (w *walk) mayApproveUntried(before snapshot, template *desired.Template) bo
 
 func (w *walk) checkLimits(pod *corev1.Pod) {
 	td := w.resource()
-	stop := fmt.Sprint("stopLossBps: ", *td.Spec.Risk.StopLossBps)
-	if plan.PodFailure(pod) != "" || strings.Contains(w.mounted[pod.UID], stop) && td.Spec.Engine.Specs == nil {
+	if plan.PodFailure(pod) != "" || w.hasLatestStop(pod) && td.Spec.Engine.Specs == nil {
 		return // the ConfigMap of spec.engine.specs never exists, so no pod has those specs
 	}
 	if commands, _ := w.commands(); !commands.ReduceOnly {
@@ -311,6 +351,9 @@ func (w *walk) checkChildren() {
 		}
 	}
 	mayStop := w.suspended || w.backupLost || desired.LedgerFolder(w.resource()) != w.approved.Ledger
+	if w.refused[policyWrite] || w.refused["apply Service"] { // The strategy needs both.
+		complete = complete && !w.refused[policyWrite] && w.approved.Script == ""
+	}
 	if complete && !mayStop && plan.Replicas(child[appsv1.StatefulSet](w, daemonName)) == 0 {
 		w.fail("the agent gets no pod")
 	}

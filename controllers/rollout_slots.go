@@ -79,8 +79,8 @@ func noFreeSlot(all []v1alpha1.TauDaemon) *plan.Cause {
 		}
 	}
 	if first != nil {
-		message += fmt.Sprintf(". TauDaemon %s keeps its slot, because it has had the problem %s since its update. %s",
-			name(first), first.Status.Rollout.WaitsFor, plan.PassOver(first))
+		message += fmt.Sprintf(". TauDaemon %s keeps its slot, because it has had the problem %s since its update. "+
+			"%s. %s", name(first), first.Status.Rollout.WaitsFor, plan.RollBack, plan.PassOver(first))
 	}
 	return &plan.Cause{Reason: plan.ReasonWaitingForRolloutSlot, Message: message}
 }
@@ -107,8 +107,7 @@ func pausedBy(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Cause {
 			return &plan.Cause{
 				Reason: plan.ReasonUpdateStopped,
 				Message: fmt.Sprintf("the update to a new version of the daemon is paused, because TauDaemon %s "+
-					"became unhealthy on that version. Set the operator's --taud-image to a working version. %s",
-					other, plan.PassOver(&all[i])),
+					"became unhealthy on that version. %s. %s", other, plan.RollBack, plan.PassOver(&all[i])),
 			}
 		}
 	}

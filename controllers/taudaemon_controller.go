@@ -136,7 +136,7 @@ func (r *TauDaemonReconciler) reconcile(ctx context.Context, key types.Namespace
 	}
 	// Write the status even if apply failed, so that it shows the error before the retry.
 	next := status.Compute(seen, p, done)
-	news := slices.Concat(status.Transitions(&td.Status, next), status.Trading(seen, next), done.Events)
+	news := slices.Concat(status.Transitions(td.Name, &td.Status, next), status.Trading(seen, next), done.Events)
 	memory := plan.Remember(seen, p, done.Learned)
 	statusErr := r.publish(ctx, seen, &memory, statusChange{stored: &stored, next: next, news: news})
 	memory.WithPosition = withPosition(td, next)

@@ -18,6 +18,8 @@ const (
 	ReasonFailoverLimit = "FailoverLimit"
 	// ReasonVolumeTooSmall: the volume cannot be expanded to the requested size.
 	ReasonVolumeTooSmall = "VolumeTooSmall"
+	// ReasonBudgetRejected: the API server rejects the PodDisruptionBudget, so a drain can evict a sole guard.
+	ReasonBudgetRejected = "BudgetRejected"
 	// ReasonNotAllowed: the spec needs an entry in one of the operator's allow lists.
 	ReasonNotAllowed = "NotAllowed"
 	// ReasonApplyRejected: the API server rejects a child.

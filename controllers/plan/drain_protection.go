@@ -1,6 +1,10 @@
 package plan
 
-import "github.com/taudaemon/taudaemon/api/v1alpha1"
+import (
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
 
 // This file decides which agents delay node drains and new daemon versions. Only a sole guard does,
 // using a PodDisruptionBudget for drains. No position is sold for a drain or an upgrade, so the
@@ -23,6 +27,28 @@ func (o *Observed) SoleGuard() string {
 		return ""
 	}
 	return o.MayHold()
+}
+
+// BudgetRejection is what the operator remembers of a PodDisruptionBudget that the API server rejects.
+type BudgetRejection struct {
+	// Cause is the API server's message, or "" while no budget is rejected.
+	Cause string
+	// Tried is when the budget was last rejected.
+	Tried time.Time
+	// Lasts is true once a retry was rejected too. Most agents want a budget for a few seconds at each restart,
+	// which is worth no warning.
+	Lasts bool
+	// Warned is true if a lasting rejection has had its Event, and no budget has been accepted since.
+	Warned bool
+}
+
+// Warning returns the message for a rejection that lasts, and otherwise "".
+func (b BudgetRejection) Warning() string {
+	if !b.Lasts {
+		return ""
+	}
+	return "a node drain can interrupt this agent while only its daemon guards a position, because the API " +
+		"server rejects its PodDisruptionBudget (" + b.Cause + ")"
 }
 
 // DaemonReady reports whether the daemon's own container is ready. Its pod may still not be, because

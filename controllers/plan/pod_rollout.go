@@ -39,7 +39,7 @@ import (
 //   - The volume claim does not fit the spec, or is being deleted.
 //   - A foreign object has the name of a child that the pod needs (NameTaken).
 //   - A paper agent is going live, and its venue account is in use (AccountInUse).
-//   - The API server rejects a child that the pod needs.
+//   - The API server rejects a child that the pod needs: see controllers/child_rejections.go.
 //   - The new template fails its trial.
 //
 // A trial can't predict a failure that comes later, or only with the ledger. The agent is then Stalled
@@ -63,6 +63,10 @@ var OutdatedCRD = &Cause{ReasonOutdatedCRD,
 	"the CRD taudaemons.taudaemon.io is older than the operator, so a part of the status can't be stored. " +
 		"The agent keeps running, but is not upgraded. Apply the CRDs of the operator's version with " +
 		"kubectl apply --server-side -k config/crd"}
+
+// RollBack is the sentence that tells an administrator how to undo an upgrade.
+const RollBack = "To return to the earlier version, run helm rollback for the operator's release, or set the " +
+	"operator's --taud-image to the earlier image"
 
 // PassOver returns the sentence that tells an administrator how to free the rollout slot of an agent. It
 // patches the status, which an editor of TauDaemons may not write, and leaves the agent running.

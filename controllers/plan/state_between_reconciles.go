@@ -33,6 +33,8 @@ type Memory struct {
 	ReportSeen time.Time
 	// silentSince is the start of Observed.Silence, or zero.
 	silentSince time.Time
+	// standbyWaited is when a standby was last seen waiting for a node, or zero.
+	standbyWaited time.Time
 	// waited counts the consecutive reports that lacked the requested proof. counted is true if the
 	// current report is among them.
 	waited  int
@@ -67,14 +69,18 @@ type Memory struct {
 	ProofStarted bool
 	// Retry: the API server rejected a child that the pod does not need.
 	Retry bool
+	// Budget is the API server's rejection of the PodDisruptionBudget.
+	Budget BudgetRejection
 }
 
 // Learned is what applying a plan adds to the Memory.
 type Learned struct {
-	// Children is set if all children were compared. InPlace and Retry apply only then.
+	// Children is set if all children were compared. InPlace applies only then.
 	Children bool
 	InPlace  uint64
-	Retry    bool
+	// Retry and Budget replace those of the Memory. Budget may be nil.
+	Retry  bool
+	Budget *BudgetRejection
 	// Compared are new entries for Memory.Compared.
 	Compared []Comparison
 	// Resize is the result of an attempt to grow the volume, or nil.
@@ -102,6 +108,7 @@ func (l Learned) Join(more Learned) Learned {
 		Children:     l.Children || more.Children,
 		InPlace:      cmp.Or(l.InPlace, more.InPlace),
 		Retry:        l.Retry || more.Retry,
+		Budget:       cmp.Or(l.Budget, more.Budget),
 		Compared:     slices.Concat(l.Compared, more.Compared),
 		Resize:       cmp.Or(l.Resize, more.Resize),
 		FilesChanged: l.FilesChanged || more.FilesChanged,
@@ -113,7 +120,10 @@ func (l Learned) Join(more Learned) Learned {
 func (m *Memory) learn(l *Learned) {
 	if l.Children {
 		m.InPlace = l.InPlace
-		m.Retry = l.Retry
+	}
+	m.Retry = l.Retry
+	if l.Budget != nil {
+		m.Budget = *l.Budget
 	}
 	if m.Compared == nil {
 		m.Compared = map[uint64]uint64{}

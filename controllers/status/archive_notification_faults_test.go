@@ -62,7 +62,7 @@ func TestUnusableArchiveOrNotificationsStallWithOneWarning(t *testing.T) {
 }
 
 func warningReasons(before, after *v1alpha1.TauDaemonStatus) (list string) {
-	for _, e := range Transitions(before, after) {
+	for _, e := range Transitions("eth", before, after) {
 		if e.Type == warning {
 			list += ", " + e.Reason
 		}

@@ -47,7 +47,7 @@ func pendingProblem(v view) (string, string, bool) {
 func firstProblem(v view, matches func(*plan.Tracked) bool) (reason, message string, is bool) {
 	for i := range v.o.Memory.Problems {
 		if t := &v.o.Memory.Problems[i]; matches(t) {
-			return t.Code, describe(&t.Problem) + problemHint(v.o, t.Code), true
+			return t.Code, describe(&t.Problem, v.o.TauDaemon.Name, newFault(v.o)) + problemHint(v.o, t.Code), true
 		}
 	}
 	return "", "", false
@@ -55,8 +55,11 @@ func firstProblem(v view, matches func(*plan.Tracked) bool) (reason, message str
 
 // describe returns a problem in the words of the catalog. For a code that the catalog lacks, it returns the
 // daemon's words, or the code if the report had no room for them.
-func describe(p *v1alpha1.Problem) string {
-	return cmp.Or(fault.Of(p.Code).Message(p.Detail), p.String(), "the agent has the problem "+p.Code)
+// name and waitsFor are as for plan.Remedy.
+func describe(p *v1alpha1.Problem, name, waitsFor string) string {
+	row := fault.Of(p.Code)
+	row.Remedy = plan.Remedy(p.Code, name, waitsFor)
+	return cmp.Or(row.Message(p.Detail), p.String(), "the agent has the problem "+p.Code)
 }
 
 // problemHint returns a sentence with what only the operator knows about a problem, or "".
@@ -88,10 +91,10 @@ func noteProblemEvent(s *v1alpha1.TauDaemonStatus, now time.Time) {
 }
 
 // problemEvents returns the Event that noteProblemEvent has noted in after, if any.
-func problemEvents(before, after *v1alpha1.TauDaemonStatus) (events []Event) {
+func problemEvents(name string, before, after *v1alpha1.TauDaemonStatus) (events []Event) {
 	for _, p := range after.Problems {
 		if slices.Contains(after.RecordedEvents.Problems, p.Code) && !warnedOf(before, p.Code) {
-			events = append(events, Event{warning, p.Code, "Observe", describe(&p)})
+			events = append(events, Event{warning, p.Code, "Observe", describe(&p, name, after.Rollout.WaitsFor)})
 		}
 	}
 	return events

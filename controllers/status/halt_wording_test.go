@@ -68,7 +68,7 @@ func TestHaltEventOmitsOnlyTheDetailsOfALedgerFault(t *testing.T) {
 		if message := meta.FindStatusCondition(next.Conditions, "Ready").Message; !strings.Contains(message, "3f9c") {
 			t.Errorf("%s: want the details in the condition, got %q", reason, message)
 		}
-		events := slices.DeleteFunc(append(Transitions(&s.TD.Status, next), Trading(o, next)...),
+		events := slices.DeleteFunc(append(Transitions("eth", &s.TD.Status, next), Trading(o, next)...),
 			func(e Event) bool { return e.Reason != v1alpha1.ReasonHalted })
 		if len(events) != 1 || strings.Contains(events[0].Message, "3f9c") != wantInEvent {
 			t.Errorf("%s: want one Event, with the details: %t, got %+v", reason, wantInEvent, events)

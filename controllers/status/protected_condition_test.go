@@ -81,7 +81,7 @@ func TestProtectedIsTrueOnlyForAWorkingStopInACurrentReport(t *testing.T) {
 				t.Errorf("Protected: expected %q, found %q", test.want, got)
 			}
 			named := 0
-			for _, e := range append(Transitions(working, first), Transitions(first, second)...) {
+			for _, e := range append(Transitions("eth", working, first), Transitions("eth", first, second)...) {
 				if e.Reason == reasonStopLeft && strings.Contains(e.Message, "falls to 1920.6") &&
 					strings.HasSuffix(e.Message, "ID is 3f9c") {
 					named++

@@ -19,9 +19,9 @@ const (
 // Event is a Kubernetes Event to record on the TauDaemon.
 type Event struct{ Type, Reason, Action, Message string }
 
-// Transitions returns the Events for the change from one status to the next. It returns none if
-// nothing significant changed, so repeated reconciles record no duplicates.
-func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
+// Transitions returns the Events for the change from one status of the agent name to the next. It returns
+// none if nothing significant changed, so repeated reconciles record no duplicates.
+func Transitions(name string, before, after *v1alpha1.TauDaemonStatus) []Event {
 	var notes []Event
 	became := func(kind string, status metav1.ConditionStatus) (*metav1.Condition, bool) {
 		was := meta.FindStatusCondition(before.Conditions, kind)
@@ -69,7 +69,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 	if c, yes := became(v1alpha1.ConditionReady, metav1.ConditionUnknown); yes {
 		add(warning, c.Reason, "Observe", c.Message)
 	}
-	notes = append(notes, problemEvents(before, after)...)
+	notes = append(notes, problemEvents(name, before, after)...)
 	if c, yes := became(v1alpha1.ConditionVolumeKept, metav1.ConditionTrue); yes {
 		add(normal, c.Type, "FailOver", c.Message)
 	}

@@ -16,8 +16,8 @@ import (
 var updateRules = []rule{updateHeld, frozen, podRejected, proofBlocks, notApplied, replacing, progressing}
 
 // upToDate returns the condition that shows whether the pod runs this generation with the wanted
-// version of the daemon. A volume that cannot grow does not affect the pod, so the condition stays
-// True, with a different reason.
+// version of the daemon. A volume that cannot grow and a rejected budget do not affect the pod, so the
+// condition stays True, with a different reason.
 func upToDate(v view) metav1.Condition {
 	for _, rule := range updateRules {
 		if reason, message, is := rule(v); is {
@@ -45,6 +45,9 @@ func upToDate(v view) metav1.Condition {
 		c.Message = "the manifest is applied, but the ledger's volume could not be expanded. Revert " +
 			"spec.ledger.volume.size, " +
 			"or allow expansion in the storage class (" + v.done.ResizeError + ")"
+	case v.done.Learned.Budget != nil && v.done.Learned.Budget.Lasts:
+		c.Reason = plan.ReasonBudgetRejected
+		c.Message = "the manifest is applied, but " + v.done.Learned.Budget.Warning()
 	case v.o.Pod == nil:
 		c.Message = fmt.Sprintf("the next pod will run the latest manifest (generation %d)",
 			v.o.TauDaemon.Generation)
@@ -124,8 +127,8 @@ func progressing(v view) (string, string, bool) {
 	}
 	if code := newFault(v.o); code != "" {
 		return plan.ReasonUpdating, fmt.Sprintf("the agent keeps its rollout slot, because it has had the problem %s "+
-			"since its update. The slot is free once that problem ends. %s",
-			code, plan.PassOver(v.o.TauDaemon)), true
+			"since its update. The slot is free once that problem ends. %s. %s",
+			code, plan.RollBack, plan.PassOver(v.o.TauDaemon)), true
 	}
 	if r := v.o.ReportState.Current(); r != nil && r.Healthy {
 		message := "waiting for the new version of the daemon to check that it can sell"

@@ -62,7 +62,7 @@ func (v *operatorView) reconcile(lease *coordinationv1.Lease) {
 		v.intervention = fmt.Sprintf("%+v", decided)
 	}
 	next := status.Compute(o, decided, status.Result{})
-	for _, event := range status.Transitions(v.status(), next) {
+	for _, event := range status.Transitions(o.TauDaemon.Name, v.status(), next) {
 		if event.Type == corev1.EventTypeWarning {
 			v.warnings = append(v.warnings, event.Reason)
 		}

@@ -28,28 +28,13 @@ func (a *applier) children(ctx context.Context) status.Result {
 	if err := a.completeWanted(a.observed); err != nil {
 		return failed(err)
 	}
-	manual := a.manualChanges(ctx) // it is joined last, because an earlier error would hold up a rollout
+	// This result is joined last, because an earlier error would hold up a rollout.
+	manual := write{(*applier).manualChanges, never}.run(ctx, a)
 	own := *a
 	own.before.Wrote = manual.Wrote // a write of commands or anchors holds up no child
-	done := own.run(ctx, []step{
-		(*applier).identity,
-		(*applier).service,
-		(*applier).networkPolicy,
-		(*applier).ensureLease,
-		(*applier).createClaim,
-		(*applier).trial,
-		(*applier).prepareTemplate,
-		(*applier).resetLease,
-		(*applier).checkStart,
-		(*applier).daemon,
-		(*applier).roll,
-		(*applier).strategy,
-		(*applier).prune,
-		(*applier).growClaim,
-	})
+	done := own.run(ctx, childWrites)
 	done = status.Join(done, manual)
 	done.Learned.Children = true
-	done.Learned.Retry = done.OptionalRejected != ""
 	if !done.Wrote && done.Err == nil && a.before.Err == nil && !done.Learned.Retry {
 		done.Learned.InPlace = seen
 	}
@@ -85,30 +70,12 @@ func (a *applier) fingerprint() uint64 {
 	return plan.Hash(all...)
 }
 
-// identity applies the ServiceAccount, Role and RoleBinding. While a pod runs, the existing ones
-// evidently work, so updating them is optional.
-func (a *applier) identity(ctx context.Context) status.Result {
-	o := a.observed
-	td := o.TauDaemon
-	running := o.LiveReplicas() > 0
-	account := applyChild(ctx, a, o.ServiceAccount, desired.BuildServiceAccount(td))
-	role := a.role(ctx)
-	binding := applyChild(ctx, a, o.RoleBinding, desired.BuildRoleBinding(td))
-	return status.Join(
-		optionalIf(running && o.ServiceAccount != nil, account),
-		optionalIf(running && o.Role != nil, role),
-		optionalIf(running && o.RoleBinding != nil, binding),
-	)
+func (a *applier) serviceAccount(ctx context.Context) status.Result {
+	return applyChild(ctx, a, a.observed.ServiceAccount, desired.BuildServiceAccount(a.observed.TauDaemon))
 }
 
-// optionalIf returns the result of applying a child. optional means that the next pod can do
-// without the change. A rejection then only shows in the status, so it can't block a rollout of new
-// risk limits.
-func optionalIf(optional bool, done status.Result) status.Result {
-	if optional && podRejected(done.Err) {
-		return status.Result{OptionalRejected: done.Err.Error()}
-	}
-	return done
+func (a *applier) roleBinding(ctx context.Context) status.Result {
+	return applyChild(ctx, a, a.observed.RoleBinding, desired.BuildRoleBinding(a.observed.TauDaemon))
 }
 
 func (a *applier) createClaim(ctx context.Context) status.Result {
