@@ -32,6 +32,9 @@ const (
 	// bytes a second, is added.
 	requestTime = 10 * time.Second
 	slowestRate = 100 << 10
+	// rewriteTime is the wait after a write that got HTTP 429. Cloudflare R2 and Google allow one
+	// write a second for each name.
+	rewriteTime = 1100 * time.Millisecond
 	// listTime is the timeout for all pages of a listing. A year of objects fills about 500 pages.
 	listTime = 5 * time.Minute
 	// largestObject bounds an object, and its content, in bytes.
@@ -145,7 +148,23 @@ func transferTime(bytes int64) time.Duration {
 }
 
 // create writes an object. It returns fs.ErrExist if the name is taken.
+//
+// After HTTP 429, it waits and tries once more. A restore writes the probe twice in a row, so on a
+// store that limits the writes to one name, each repetition of the whole restore would fail too.
 func (s *store) create(ctx context.Context, name string, body []byte) error {
+	err := s.put(ctx, name, body)
+	if minio.ToErrorResponse(err).StatusCode == http.StatusTooManyRequests {
+		select {
+		case <-ctx.Done():
+		case <-time.After(rewriteTime):
+			err = s.put(ctx, name, body)
+		}
+	}
+	return explain("writing "+name, err)
+}
+
+// put makes one conditional write, and returns the client's error.
+func (s *store) put(ctx context.Context, name string, body []byte) error {
 	size := int64(len(body))
 	ctx, cancel := context.WithTimeout(ctx, transferTime(size))
 	defer cancel()
@@ -155,7 +174,7 @@ func (s *store) create(ctx context.Context, name string, body []byte) error {
 	hash := sha256.Sum256(body)
 	_, err := s.client.PutObject(ctx, s.bucket, s.prefix+name, bytes.NewReader(body), size,
 		base64.StdEncoding.EncodeToString(checksum[:]), hex.EncodeToString(hash[:]), options)
-	return explain("writing "+name, err)
+	return err
 }
 
 // get passes a version of an object to read, or the newest for "". It returns fs.ErrNotExist if
@@ -245,6 +264,9 @@ var remedies = map[string]string{
 	"PermanentRedirect":            "the bucket is on another host: correct the url or the region",
 	"InvalidToken":                 "the session-token is wrong",
 	"RequestTimeTooSkewed":         "this machine's clock is wrong",
+
+	minio.NotImplemented: "the store does not implement this request: use another store, which supports " +
+		"conditional writes (If-None-Match) and, for an audit, versions",
 }
 
 // explain turns an error of the client into one that is safe to show.
