@@ -141,6 +141,12 @@ func (s *Set) unpack(archive []byte, bin string) error {
 
 func (s *Set) fromConda(ctx context.Context, dir string) error {
 	packages := filepath.Join(filepath.Dir(dir), "conda") // shared by all sets
+	// Parallel tests may fetch two sets at once, and two micromambas should not share a package cache.
+	unlock, err := lock(packages + ".lock")
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	return run(exec.CommandContext(ctx, "micromamba", append([]string{"create", "--yes", "--quiet", "--no-rc",
 		"--root-prefix", packages, "--prefix", dir, "--override-channels", "--channel", "conda-forge"}, s.conda...)...))
 }

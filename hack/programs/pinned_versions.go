@@ -103,11 +103,14 @@ var Z3 = &Set{
 	conda: []string{"z3-solver=4.16.0.0"},
 }
 
-// SeaweedFS is the S3 server that tests archive ledgers to.
-var SeaweedFS = &Set{name: "seaweedfs", programs: []string{"weed"}, conda: []string{"seaweedfs=4.18"}}
+// SeaweedFS and MinIO are the S3 servers that tests archive ledgers to.
+var (
+	SeaweedFS = &Set{name: "seaweedfs", programs: []string{"weed"}, conda: []string{"seaweedfs=4.18"}}
+	MinIO     = &Set{name: "minio", programs: []string{"minio"}, conda: []string{"minio-server=2025.01.20.14.49.07"}}
+)
 
 // All lists every set.
-var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, SeaweedFS, ArgoCD, {
+var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, SeaweedFS, MinIO, ArgoCD, {
 	name: "golangci-lint", programs: []string{"golangci-lint"}, versionFlag: "version", oldest: "v2.12",
 	downloads: []download{
 		release("golangci/golangci-lint", "v2.12.2", "golangci-lint-2.12.2-"+platform+".tar.gz",

@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -22,7 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/seaweed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/s3server"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -30,7 +31,7 @@ import (
 func TestArchiveOnARealStoreLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
-	store := seaweed.Start(t)
+	store := s3server.SeaweedFS(t)
 	for name, scenario := range map[string]func(*archivedAgent){
 		"check":      checkTriesTheStore,
 		"lost":       lostFolderKeepsPositionStopAndPause,
@@ -41,6 +42,33 @@ func TestArchiveOnARealStoreLong(t *testing.T) {
 			t.Parallel()
 			scenario(newArchivedAgent(t, store, name))
 		})
+	}
+}
+
+// TestArchiveOnMinIOLong checks a second real store, restores a lost folder from it, and audits the
+// result. It leaves the scenarios that wait for ticks to SeaweedFS.
+func TestArchiveOnMinIOLong(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	a := newArchivedAgent(t, s3server.MinIO(t), "prod")
+	checkTriesTheStore(a)
+
+	dir := auditedAgent(t, "ledger: {archive: {secretRef: {name: archive}}}")
+	a.writeArchiveSecret(dir)
+	trade(t, dir, 30, syscall.SIGTERM)
+	lost, err := ledger.Verify(ledgerOf(t, dir), ledger.VerifyOptions{})
+	a.must(err)
+	a.must(os.RemoveAll(filepath.Join(dir, "data")))
+	trade(t, dir, lost.Head.Size+30, syscall.SIGTERM)
+	restored, err := ledger.Verify(ledgerOf(t, dir), ledger.VerifyOptions{})
+	if err != nil || restored.Origin != lost.Origin {
+		t.Errorf("expected the ledger %s, found %s and %v", lost.Origin, restored.Origin, err)
+	}
+
+	want := fmt.Sprintf("one history of %d records", restored.Head.Size)
+	out, err := a.fetch(dir, "--audit", filepath.Join(t.TempDir(), "copy")).CombinedOutput()
+	if err != nil || !strings.Contains(string(out), want) {
+		t.Errorf("expected an audit that passes with %q, found %v: %s", want, err, out)
 	}
 }
 
@@ -82,7 +110,7 @@ type archivedAgent struct {
 	ticks      atomic.Int64 // the strategy's requests
 }
 
-func newArchivedAgent(t *testing.T, store *seaweed.Store, prefix string) *archivedAgent {
+func newArchivedAgent(t *testing.T, store *s3server.Store, prefix string) *archivedAgent {
 	a := &archivedAgent{T: t, exchange: krakentest.New(krakentest.Options{
 		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2,
 		FeeBps: 26, Balances: map[string]fixed.Value{"ZUSD": 100_000 * fixed.One}, Foreign: 3 * fixed.One,
@@ -114,7 +142,7 @@ func newArchivedAgent(t *testing.T, store *seaweed.Store, prefix string) *archiv
 	server := httptest.NewServer(world)
 	t.Cleanup(server.Close)
 	a.world = server.URL
-	a.url = server.URL + "/" + seaweed.Bucket + "/" + prefix
+	a.url = server.URL + "/" + s3server.Bucket + "/" + prefix
 	return a
 }
 
@@ -141,11 +169,22 @@ ledger: {archive: {secretRef: {name: archive}}}
 	put(a.T, secretOf(dir), credential.APIKey, apiKey)
 	put(a.T, secretOf(dir), credential.PrivateKey, apiSecret)
 	put(a.T, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
+	a.writeArchiveSecret(dir)
+	return dir
+}
+
+func (a *archivedAgent) writeArchiveSecret(dir string) {
 	a.must(archivetest.WriteSecret(archiveSecretOf(dir), ""))
 	put(a.T, archiveSecretOf(dir), credential.ArchiveURL, a.url)
-	put(a.T, archiveSecretOf(dir), credential.AccessKeyID, seaweed.AccessKeyID)
-	put(a.T, archiveSecretOf(dir), credential.SecretAccessKey, seaweed.SecretAccessKey)
-	return dir
+	put(a.T, archiveSecretOf(dir), credential.AccessKeyID, s3server.AccessKeyID)
+	put(a.T, archiveSecretOf(dir), credential.SecretAccessKey, s3server.SecretAccessKey)
+}
+
+// fetch returns the command that downloads the archive of the agent in dir.
+func (a *archivedAgent) fetch(dir string, args ...string) *exec.Cmd {
+	c := taud(a.T, append([]string{"ledger", "fetch", a.url + "/" + agentIn(a.T, dir).Path()}, args...)...)
+	c.Env = append(c.Env, "AWS_ACCESS_KEY_ID="+s3server.AccessKeyID, "AWS_SECRET_ACCESS_KEY="+s3server.SecretAccessKey)
+	return c
 }
 
 // start starts a daemon, which is killed with the test. See logOf.
@@ -250,12 +289,9 @@ func lostFolderKeepsPositionStopAndPause(a *archivedAgent) {
 	}
 
 	copied := filepath.Join(a.TempDir(), "copy")
-	fetch := taud(a.T, "ledger", "fetch", a.url+"/"+agentIn(a.T, dir).Path(), copied)
-	fetch.Env = append(fetch.Env, "AWS_ACCESS_KEY_ID="+seaweed.AccessKeyID,
-		"AWS_SECRET_ACCESS_KEY="+seaweed.SecretAccessKey)
 	key := filepath.Join(ledgerOf(a.T, dir), "ledger.pub")
 	for _, c := range []*exec.Cmd{
-		fetch,
+		a.fetch(dir, copied),
 		taud(a.T, "ledger", "verify", copied, "--key", key),
 		taud(a.T, "replay", copied),
 		exec.CommandContext(a.Context(), tier.Program(a.T, "python3"), "../../../docs/trust/verify.py", copied,

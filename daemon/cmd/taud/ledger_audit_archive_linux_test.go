@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/seaweed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/s3server"
 )
 
 // A month has an object a minute, and a tick every 15 s.
@@ -28,7 +28,7 @@ const monthPath = "month/test/paper"
 // BenchmarkAuditOfAMonth measures the whole command against SeaweedFS. Filling the bucket takes
 // minutes.
 func BenchmarkAuditOfAMonth(b *testing.B) {
-	bucket := newAuditedBucket(b, seaweed.Start(b))
+	bucket := newAuditedBucket(b, s3server.SeaweedFS(b))
 	bucket.uploadMonth(bucket.backtestMonth())
 	for b.Loop() {
 		var out strings.Builder

@@ -22,14 +22,14 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/seaweed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/s3server"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // auditedBucket is the bucket of the audit guide, on SeaweedFS.
 type auditedBucket struct {
 	testing.TB
-	store          *seaweed.Store
+	store          *s3server.Store
 	auditor, owner *minio.Client
 }
 
@@ -37,17 +37,17 @@ const auditBucket = "audit"
 
 // newAuditedBucket runs the guide's commands. Only the owner's name in the policy differs, as the
 // guide says.
-func newAuditedBucket(t testing.TB, store *seaweed.Store) *auditedBucket {
+func newAuditedBucket(t testing.TB, store *s3server.Store) *auditedBucket {
 	b := &auditedBucket{TB: t, store: store}
-	b.auditor = b.client(seaweed.AccessKeyID, seaweed.SecretAccessKey)
-	b.owner = b.client(seaweed.OwnerKeyID, seaweed.OwnerSecretKey)
+	b.auditor = b.client(s3server.AccessKeyID, s3server.SecretAccessKey)
+	b.owner = b.client(s3server.OwnerKeyID, s3server.OwnerSecretKey)
 	tier.Program(t, "aws")
 	const withEndpoint = `aws() { command aws --endpoint-url "$STORE" "$@"; }; `
 	shell := exec.CommandContext(t.Context(), "sh", "-ec", withEndpoint+b.guide("sh", "aws "))
 	shell.Dir = t.TempDir()
 	shell.Env = b.auditorEnv("STORE=" + store.URL)
 	policy := regexp.MustCompile(`\{"AWS": .*\}`).
-		ReplaceAllString(b.guide(`json title="owner.json"`, "{"), `"`+seaweed.OwnerARN+`"`)
+		ReplaceAllString(b.guide(`json title="owner.json"`, "{"), `"`+s3server.OwnerARN+`"`)
 	b.must(os.WriteFile(filepath.Join(shell.Dir, "owner.json"), []byte(policy), 0o600))
 	if out, err := shell.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -82,8 +82,8 @@ func (b *auditedBucket) client(id, secret string) *minio.Client {
 }
 
 func (b *auditedBucket) auditorEnv(more string) []string {
-	return append(os.Environ(), "AWS_ACCESS_KEY_ID="+seaweed.AccessKeyID, "AWS_DEFAULT_REGION=us-east-1",
-		"AWS_SECRET_ACCESS_KEY="+seaweed.SecretAccessKey, more)
+	return append(os.Environ(), "AWS_ACCESS_KEY_ID="+s3server.AccessKeyID, "AWS_DEFAULT_REGION=us-east-1",
+		"AWS_SECRET_ACCESS_KEY="+s3server.SecretAccessKey, more)
 }
 
 func (b *auditedBucket) url(path string) string { return b.store.URL + "/" + auditBucket + "/" + path }
@@ -123,7 +123,7 @@ func (b *auditedBucket) expect(path string, code int, want string) {
 func TestAuditOnARealStoreLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
-	b := newAuditedBucket(t, seaweed.Start(t))
+	b := newAuditedBucket(t, s3server.SeaweedFS(t))
 	honestAgentPassesTheAudit(t, b)
 	forgeriesFailTheAudit(t, b)
 }
@@ -158,8 +158,8 @@ func honestAgentPassesTheAudit(t *testing.T, b *auditedBucket) {
 	secret := archiveSecretOf(dir)
 	b.must(archivetest.WriteSecret(secret, ""))
 	put(t, secret, credential.ArchiveURL, b.url("honest"))
-	put(t, secret, credential.AccessKeyID, seaweed.OwnerKeyID)
-	put(t, secret, credential.SecretAccessKey, seaweed.OwnerSecretKey)
+	put(t, secret, credential.AccessKeyID, s3server.OwnerKeyID)
+	put(t, secret, credential.SecretAccessKey, s3server.OwnerSecretKey)
 	trade(t, dir, 100, syscall.SIGKILL)
 	trade(t, dir, 1550, syscall.SIGTERM)
 	b.expect("honest"+path, 0, "one history")

@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/hack/test/harness/seaweed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/s3server"
 )
 
 //go:embed archive.yaml
@@ -32,7 +32,7 @@ func (c *cluster) openArchive(ctx context.Context, secret, certFile, keyFile str
 	if err != nil {
 		return err
 	}
-	store, err := seaweed.Launch(ctx, dir)
+	store, err := s3server.LaunchSeaweedFS(ctx, dir)
 	if err != nil {
 		return err
 	}
@@ -59,9 +59,9 @@ func (c *cluster) openArchive(ctx context.Context, secret, certFile, keyFile str
 	server := &http.Server{Handler: http.HandlerFunc(serve), ReadHeaderTimeout: 10 * time.Second}
 	go func() { _ = server.ServeTLS(listener, certFile, keyFile) }()
 	return c.apply(ctx, strings.NewReplacer(
-		"NAME", secret, "URL", "https://"+listener.Addr().String()+"/"+seaweed.Bucket+"/chaos",
+		"NAME", secret, "URL", "https://"+listener.Addr().String()+"/"+s3server.Bucket+"/chaos",
 		"PORT", strconv.Itoa(c.storePort),
-		"KEY_ID", seaweed.AccessKeyID, "SECRET", seaweed.SecretAccessKey).Replace(archiveManifest))
+		"KEY_ID", s3server.AccessKeyID, "SECRET", s3server.SecretAccessKey).Replace(archiveManifest))
 }
 
 // closeArchive stops the store, if there is one.

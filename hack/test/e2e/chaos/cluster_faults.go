@@ -29,7 +29,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/hack/test/harness/seaweed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/s3server"
 )
 
 const (
@@ -47,7 +47,7 @@ type cluster struct {
 
 	dir string // the cluster's folder on this machine
 
-	store     *seaweed.Store // nil until a round needs an archive
+	store     *s3server.Store // nil until a round needs an archive
 	storePort int
 	storeDown sync.Map // whether the store is down, by an agent's name
 }

@@ -1,6 +1,6 @@
-// Package seaweed starts SeaweedFS, a real S3 server, for tests of the ledger's archive. It serves
-// plain HTTP on loopback, requires signed requests, and has one empty bucket.
-package seaweed
+// Package s3server starts a real S3 server, SeaweedFS or MinIO, for tests of the ledger's archive. The
+// server speaks plain HTTP on loopback, requires signed requests, and has one empty bucket.
+package s3server
 
 import (
 	"context"
@@ -26,7 +26,7 @@ const (
 	SecretAccessKey = "test-secret-key"
 )
 
-// A second user, who has only the rights that a bucket's policy gives to OwnerARN.
+// A second user of SeaweedFS, who has only the rights that a bucket's policy gives to OwnerARN.
 const (
 	OwnerKeyID     = "test-owner-key"
 	OwnerSecretKey = "test-owner-secret"
@@ -47,13 +47,13 @@ type Store struct {
 	process *exec.Cmd
 }
 
-// Start starts a server that stops with the test. That takes 20 s, so it is for long tests.
-func Start(t testing.TB) *Store {
+// SeaweedFS starts a server that stops with the test. That takes 20 s, so it is for long tests.
+func SeaweedFS(t testing.TB) *Store {
 	t.Helper()
 	if _, err := programs.SeaweedFS.Find(t.Context()); err != nil {
 		tier.Missing(t, "SeaweedFS: %v", err)
 	}
-	s, err := Launch(t.Context(), t.TempDir())
+	s, err := LaunchSeaweedFS(t.Context(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,9 +61,9 @@ func Start(t testing.TB) *Store {
 	return s
 }
 
-// Launch is Start for a program that is not a test. It keeps the data and the log in dir, and
-// returns once the bucket accepts objects. The server runs until Stop, or until ctx ends.
-func Launch(ctx context.Context, dir string) (*Store, error) {
+// LaunchSeaweedFS is SeaweedFS for a program that is not a test. It keeps the data and the log in dir,
+// and returns once the bucket accepts objects. The server runs until Stop, or until ctx ends.
+func LaunchSeaweedFS(ctx context.Context, dir string) (*Store, error) {
 	found, err := programs.SeaweedFS.Find(ctx)
 	if err != nil {
 		return nil, err
