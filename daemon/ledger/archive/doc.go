@@ -21,7 +21,7 @@
 //
 // Every object is written by a conditional create (If-None-Match: *), and none is overwritten or
 // deleted. Two writers with the same records compete for one name, and only one can continue. The
-// other gets [ErrSuperseded]. A store that accepts the same create twice gets no records.
+// other gets [ErrSuperseded]. A store that ignores or rejects the condition gets no records.
 //
 // An archive that has a gap, or an object that is misplaced, edited or signed by another key, is a
 // [*RefusedError]. So is one that contradicts a head that the caller knows.
@@ -37,6 +37,9 @@
 //
 // A restore must be quick, so it reads only one object before its base. It trusts the key's holder
 // for the older ones, which only [Archive.Fetch] and Audit compare with the ledger.
+//
+// The probe writes twice in turn, so it can't show that the store lets only one of two simultaneous
+// creates succeed. If both succeed, one object replaces the other, which can break the chain.
 //
 // Whoever can write to the bucket can block a writer and a restore, and can delete the newest
 // objects. Only a head that is known from elsewhere shows that. A deleted name can be created again,
