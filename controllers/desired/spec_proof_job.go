@@ -86,6 +86,8 @@ func BuildProofJob(td *v1alpha1.TauDaemon, settings *Settings, r *proof.Request)
 					corev1.ResourceMemory: *resource.NewQuantity(proof.MaxMemoryBytes, resource.BinarySI),
 				},
 			},
+			ReadinessProbe: idleProbe(idleReadinessPort),
+			LivenessProbe:  idleProbe(idleLivenessPort),
 			SecurityContext: &corev1.SecurityContext{
 				AllowPrivilegeEscalation: ptr.To(false), ReadOnlyRootFilesystem: ptr.To(true),
 				Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
@@ -100,6 +102,7 @@ func BuildProofJob(td *v1alpha1.TauDaemon, settings *Settings, r *proof.Request)
 		pod.ImagePullSecrets = append(pod.ImagePullSecrets, corev1.LocalObjectReference{Name: name})
 	}
 	labels := settings.PodLabels.Resolve(td.Spec.Pod.Labels)
+	labels[labelApp] = appName + "-prover"
 	labels[labelProof] = td.Name
 	return &batchv1.Job{ObjectMeta: proofMeta(td), Spec: batchv1.JobSpec{
 		BackoffLimit:            ptr.To[int32](0),

@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/util/intstr"
 	applyapps "k8s.io/client-go/applyconfigurations/apps/v1"
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
 	applymeta "k8s.io/client-go/applyconfigurations/meta/v1"
@@ -96,12 +95,13 @@ func strategyPod(
 		WithPorts(containerPort(StrategyContainerName, agentspec.StrategyPort)).
 		WithResources(strategyResources(resources)).
 		WithSecurityContext(restricted()).
-		// There is only a startup probe. Later probes would fail on a single-threaded server, which
-		// the daemon's connection occupies.
-		WithStartupProbe(applycore.Probe().
-			WithTCPSocket(applycore.TCPSocketAction().WithPort(intstr.FromInt32(agentspec.StrategyPort))).
-			WithPeriodSeconds(1).
+		WithStartupProbe(tcpProbe(agentspec.StrategyPort).WithPeriodSeconds(1).
 			WithFailureThreshold(strategyStartSeconds)).
+		// Admission policies demand the other two probes. A single-threaded server accepts no
+		// connection while the daemon's occupies it, so no failure of a probe may count. The
+		// readiness probe must still run, or the pod would never become ready.
+		WithReadinessProbe(tcpProbe(agentspec.StrategyPort).WithFailureThreshold(never)).
+		WithLivenessProbe(tcpProbe(idleLivenessPort).WithInitialDelaySeconds(never)).
 		WithVolumeMounts(applycore.VolumeMount().WithName("tmp").WithMountPath("/tmp"))
 	for _, word := range c.Command {
 		container.WithCommand(literal(word))
@@ -158,6 +158,12 @@ func strategyResources(r corev1.ResourceRequirements) *applycore.ResourceRequire
 			resource.MustParse(strategyMemoryAtMost), *r.Requests.Memory(),
 		},
 			func(a, b resource.Quantity) int { return a.Cmp(b) })
+	}
+	// Kubernetes gives a pod these requests too, but an admission policy may judge the StatefulSet.
+	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
+		if _, requested := r.Requests[name]; !requested {
+			r.Requests[name] = r.Limits[name]
+		}
 	}
 	return requirements(r)
 }

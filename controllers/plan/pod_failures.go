@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
@@ -16,10 +17,18 @@ import (
 
 // Container returns the status of the daemon's or the strategy's container. It is zero if pod is nil, or
 // if no kubelet has reported on it. An injected container does not count, because it stops neither.
+//
+// A strategy counts as ready once its startup probe has passed. A restarted kubelet needs its
+// readiness probe to pass again, which may never happen while the daemon's connection occupies a
+// single-threaded server.
 func Container(pod *corev1.Pod) corev1.ContainerStatus {
 	if pod != nil {
 		for _, c := range pod.Status.ContainerStatuses {
-			if c.Name == desired.ContainerName || c.Name == desired.StrategyContainerName {
+			switch c.Name {
+			case desired.ContainerName:
+				return c
+			case desired.StrategyContainerName:
+				c.Ready = c.Ready || ptr.Deref(c.Started, false)
 				return c
 			}
 		}

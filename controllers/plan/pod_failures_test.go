@@ -52,6 +52,24 @@ func TestPodMessageNamesTheContainerOrLimitThatFails(t *testing.T) {
 	}
 }
 
+// After a restart of the kubelet, the readiness probe may never pass on a single-threaded strategy.
+func TestOnlyAStrategyIsReadyOnceItHasStarted(t *testing.T) {
+	for _, c := range []struct {
+		container     string
+		started, want bool
+	}{
+		{"strategy", true, true},
+		{"strategy", false, false},
+		{"taud", true, false},
+	} {
+		pod := &corev1.Pod{}
+		pod.Status.ContainerStatuses = containers{{Name: c.container, Started: &c.started}}
+		if got := plan.Container(plan.SlimPod(pod)).Ready; got != c.want {
+			t.Errorf("%s, started: %t: want ready: %t, got %t", c.container, c.started, c.want, got)
+		}
+	}
+}
+
 func TestTrialWithInjectedContainers(t *testing.T) {
 	waits := waitingFor("taud", "PodInitializing")
 	for name, c := range map[string]struct {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"net/http"
 	"os"
@@ -222,11 +223,13 @@ func (w *worker) terminated(state *os.ProcessState, started metav1.Time) *corev1
 	return ended
 }
 
-// probe reports whether the container is ready. A startup probe counts only until it first succeeds.
+// probe reports whether the container is ready. A startup probe counts only until it first succeeds,
+// and so does a readiness probe that may fail any number of times.
 func (w *worker) probe(ctx context.Context) bool {
 	c := w.container()
 	probe := cmp.Or(c.ReadinessProbe, c.StartupProbe)
-	if probe == nil || c.ReadinessProbe == nil && w.status.Ready {
+	staysReady := c.ReadinessProbe == nil || c.ReadinessProbe.FailureThreshold == math.MaxInt32
+	if probe == nil || staysReady && w.status.Ready {
 		return true
 	}
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)

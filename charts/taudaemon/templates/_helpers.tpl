@@ -14,14 +14,15 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- end }}
 {{- end }}
 
-{{- /* Hooks get only the user's labels. With the selector, their pods would count as operators. */}}
+{{- /* Hooks don't get the operator's labels. With its selector, their pods would count as operators. */}}
 {{- define "taudaemon.hookLabels" -}}
 labels: {{ toJson (.Values.labels | default dict) }}
 {{- end }}
 
 {{- /* The metadata of a hook's pod. A service mesh's sidecar would keep a hook from ending, so the settings that keep it out of the operator's pod apply here too. */}}
 {{- define "taudaemon.hookPodMetadata" -}}
-labels: {{ merge dict (.Values.podLabels | default dict) (.Values.labels | default dict) | toJson }}
+{{- $name := dict "app.kubernetes.io/name" "taudaemon-hook" -}}
+labels: {{ merge dict (.Values.podLabels | default dict) (.Values.labels | default dict) $name | toJson }}
 annotations:
   {{- with .Values.podAnnotations }}
   {{- toYaml . | nindent 2 }}
@@ -80,6 +81,12 @@ securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
+{{- end }}
+
+{{- /* Common admission policies demand two different probes, even of a hook. These never run. */}}
+{{- define "taudaemon.hookProbes" -}}
+readinessProbe: {tcpSocket: {port: 1}, initialDelaySeconds: 86400}
+livenessProbe: {tcpSocket: {port: 2}, initialDelaySeconds: 86400}
 {{- end }}
 
 {{- /* The arguments that select the TauDaemons to reconcile. */}}

@@ -23,3 +23,4 @@ spec:
         image: {{ include "taudaemon.image" (list "agentImage" .Values.agentImage) }}
         command: [/taud, version]
         {{- include "taudaemon.confinement" . | nindent 8 }}
+        {{- include "taudaemon.hookProbes" . | nindent 8 }}

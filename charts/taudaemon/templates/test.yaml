@@ -14,6 +14,7 @@ spec:
   containers:
   - name: check
     {{- include "taudaemon.container" . | nindent 4 }}
+    {{- include "taudaemon.hookProbes" . | nindent 4 }}
     args:
     - check
     - --leader-election-namespace={{ .Release.Namespace }}

@@ -89,6 +89,7 @@ spec:
       containers:
       - name: uninstall
         {{- include "taudaemon.container" . | nindent 8 }}
+        {{- include "taudaemon.hookProbes" . | nindent 8 }}
         args:
         - uninstall
         - --leader-election-namespace={{ .Release.Namespace }}

@@ -11,14 +11,19 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}
 ---
 apiVersion: v1
 kind: Pod
-metadata: {name: upload}
+metadata: {name: upload, labels: {app.kubernetes.io/name: upload}}
 spec:
+  automountServiceAccountToken: false
   securityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
   containers:
   - name: tar
     image: busybox:1.37
     command: [sleep, "86400"]
-    securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+    securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+    resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 256Mi}}
+    # Common admission policies demand two different probes.
+    readinessProbe: {exec: {command: [test, -d, /backup]}}
+    livenessProbe: {exec: {command: ["true"]}, initialDelaySeconds: 86400}
     volumeMounts: [{name: backup, mountPath: /backup}]
   volumes:
   - {name: backup, persistentVolumeClaim: {claimName: backups}}

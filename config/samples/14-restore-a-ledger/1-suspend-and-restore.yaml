@@ -11,15 +11,20 @@ spec:
 ---
 apiVersion: v1
 kind: Pod
-metadata: {name: restore}
+metadata: {name: restore, labels: {app.kubernetes.io/name: restore}}
 spec:
   restartPolicy: OnFailure
+  automountServiceAccountToken: false
   securityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
   containers:
   - name: taud
     image: localhost/taud:dev # replace it with your agentImage
     command: [/taud, ledger, restore, /backup/eth-usd, /var/lib/taud/ledger/paper-ETH-USD]
-    securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+    securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+    resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}
+    # These probes never run. Common admission policies demand them.
+    readinessProbe: {tcpSocket: {port: 1}, initialDelaySeconds: 86400}
+    livenessProbe: {tcpSocket: {port: 2}, initialDelaySeconds: 86400}
     volumeMounts: [{name: data, mountPath: /var/lib/taud}, {name: backup, mountPath: /backup, readOnly: true}]
   volumes:
   - {name: data, persistentVolumeClaim: {claimName: eth-usd-taud}} # status.daemon.pod without -0

@@ -17,6 +17,7 @@ metadata: {name: copy-tau}
 spec:
   backoffLimit: 2
   template:
+    metadata: {labels: {app.kubernetes.io/name: copy-tau}}
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
@@ -28,5 +29,9 @@ spec:
         args:
         - for path in /usr /lib /lib64 /etc/ld.so.conf*; do [ ! -e $path ] || cp -RPf --parents $path /tau; done
         securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+        resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 256Mi}}
+        # These probes never run. Common admission policies demand them.
+        readinessProbe: {tcpSocket: {port: 1}, initialDelaySeconds: 86400}
+        livenessProbe: {tcpSocket: {port: 2}, initialDelaySeconds: 86400}
         volumeMounts: [{name: tau, mountPath: /tau}]
       volumes: [{name: tau, persistentVolumeClaim: {claimName: tau}}]

@@ -2,8 +2,8 @@ metadata:
   annotations:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/strategy-digest: 662bdad135188e582641acae2192416bc426e6187e401e05c9df106504a792e2
-    taudaemon.io/template-digest: d12fa662e1f6e25459bbbc428363b7529ba12881a3fd136fc05d5e1c22643478
+    taudaemon.io/strategy-digest: 250a09a0ebb06f3710f7515b76ae71260b4db9bceab6696e3da4d28b0dd78c67
+    taudaemon.io/template-digest: 781172a3d2f84afde8f0fcb38664df053fd5d4f1dbd45629d2c8269e7815c843
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

@@ -2,8 +2,8 @@ metadata:
   annotations:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/strategy-digest: 662bdad135188e582641acae2192416bc426e6187e401e05c9df106504a792e2
-    taudaemon.io/template-digest: 7725924d7b2b157bbe041245efd74a6e796d091a9471d0c565a0c70d297cf73d
+    taudaemon.io/strategy-digest: 250a09a0ebb06f3710f7515b76ae71260b4db9bceab6696e3da4d28b0dd78c67
+    taudaemon.io/template-digest: e3b2cb508cdedb7cc54d4391539dd9c4572faa51f46c14bd0469a79ed83d52a9
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

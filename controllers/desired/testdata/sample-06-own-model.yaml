@@ -2,8 +2,8 @@ metadata:
   annotations:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/strategy-digest: 6e50ee87fba1eb7a7fc4e41f3b436d0b494873bac2e9a9ee81b061ae5668f181
-    taudaemon.io/template-digest: 0702da92f142ef131d7b588efab5fd14f4a87f36071d45992f5b56a4fa1e9b4a
+    taudaemon.io/strategy-digest: a7ada3d85adb4555aa16f4c23b5acba2b4b1ac93523a80d97be6b515b80e8926
+    taudaemon.io/template-digest: 3af0218bfc7fc4bae78bb160e80048fc03a0b7620b4c8e3b5e8ab1d4d64c926a
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon

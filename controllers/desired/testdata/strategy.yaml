@@ -43,11 +43,19 @@
           - name: PORT
             value: "8082"
           image: model:1
+          livenessProbe:
+            initialDelaySeconds: 2147483647
+            tcpSocket:
+              port: 2
           name: strategy
           ports:
           - containerPort: 8082
             name: strategy
             protocol: TCP
+          readinessProbe:
+            failureThreshold: 2147483647
+            tcpSocket:
+              port: 8082
           resources:
             limits:
               memory: 512Mi

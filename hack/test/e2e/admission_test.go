@@ -33,6 +33,10 @@ spec:
   validations:
   - expression: "has(object.metadata.labels) && 'team' in object.metadata.labels"
     message: a team is required
+  - expression: >-
+      request.resource.resource != 'pods' ||
+      object.spec.containers.all(c, c.name == 'proxy' || has(c.livenessProbe) && has(c.readinessProbe))
+    message: probes are required
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

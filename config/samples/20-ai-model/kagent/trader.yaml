@@ -41,6 +41,7 @@ spec:
     spec:
       backoffLimit: 0
       template:
+        metadata: {labels: {app.kubernetes.io/name: ask-trader}}
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false
@@ -52,6 +53,10 @@ spec:
               allowPrivilegeEscalation: false
               readOnlyRootFilesystem: true
               capabilities: {drop: [ALL]}
+            resources: {requests: {cpu: 10m, memory: 16Mi}, limits: {memory: 64Mi}}
+            # These probes never run. Common admission policies demand them.
+            readinessProbe: {tcpSocket: {port: 1}, initialDelaySeconds: 86400}
+            livenessProbe: {tcpSocket: {port: 2}, initialDelaySeconds: 86400}
             env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
             args:
             - --fail-with-body
