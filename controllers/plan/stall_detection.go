@@ -58,6 +58,8 @@ type Outage struct {
 	starts int
 	// lastFailure describes the last crash or eviction. The evicted pod itself is soon deleted.
 	lastFailure string
+	// blocked is true while the current pod can't get as far as starting its container.
+	blocked bool
 }
 
 // ObserveOutages updates Daemon, Strategy and Problems in o.Memory. Call ReadTemplate and
@@ -159,12 +161,18 @@ func (u *Outage) observe(now time.Time, pod *corev1.Pod, is activity) {
 	}
 	u.activity = is
 	u.missingSince = since(u.missingSince, now, pod == nil)
+	u.blocked = pod != nil && (initFails(pod) || staysPending(pod, now))
 	if pod != nil {
 		u.notePod(pod)
 	}
 	u.failingSince = since(u.failingSince, now, is == failing || u.loops())
 	overdue := !u.failingSince.IsZero() && now.Sub(u.failingSince) >= LongestFailure
 	u.Stalled = overdue && (u.Stalled || is != working)
+}
+
+// staysPending reports whether the pod has been Pending for longer than an ordinary replacement is.
+func staysPending(pod *corev1.Pod, now time.Time) bool {
+	return pod.Status.Phase == corev1.PodPending && now.Sub(pod.CreationTimestamp.Time) >= Recovery
 }
 
 // notePod counts a new start of the pod's container, and remembers a failure.
@@ -195,9 +203,10 @@ func (u *Outage) loops() bool { return u.starts >= loopStarts }
 // lasts reports whether time alone can change Stalled.
 func (u *Outage) lasts() bool { return u.activity != working || u.loops() }
 
-// Loop describes a pod that keeps being restarted or replaced. It returns "" for any other outage.
+// Loop describes a pod that keeps being restarted or replaced. It returns "" for any other outage,
+// and for a pod that is blocked now, so that earlier starts don't hide what that pod waits for.
 func (u *Outage) Loop() string {
-	if !u.loops() {
+	if !u.loops() || u.blocked {
 		return ""
 	}
 	text := "pod keeps restarting, and never works for a full minute"

@@ -31,6 +31,9 @@ var podStates = map[rune]func(*observed){
 	'e': func(o *observed) {
 		o.Pod.Status = corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted", Message: "low on disk."}
 	},
+	'i': together(withoutReport, waitsFor("PodInitializing"), func(o *observed) { // an injected container fails
+		o.Pod.Status.InitContainerStatuses = containers{waitingFor("vault", "ImagePullBackOff")}
+	}),
 	'g': evictedGracefully,
 	'd': together(evictedGracefully, func(o *observed) { o.Pod.DeletionTimestamp = &metav1.Time{} }),
 	'b': func(o *observed) { o.ReportState.Report.OracleFresh = false }, // it is blind since its start
@@ -132,6 +135,21 @@ func TestEvictionLoopKeepsItsCauseWhileTheNextPodRuns(t *testing.T) {
 	} {
 		if _, outage := timeline(t, letters, v1alpha1.Stalls{}); !strings.Contains(outage.Loop(), want) {
 			t.Errorf("%s: want a description with %q, got %q", letters, want, outage.Loop())
+		}
+	}
+}
+
+// An edit replaces a pod, so one more replacement makes three starts.
+func TestPodThatCannotStartIsNotDescribedAsALoop(t *testing.T) {
+	for letters, wantLoop := range map[string]bool{
+		"w|w|i":     false,
+		"w|w|uu":    true, // Each pod of an eviction loop is Pending for a moment.
+		"w|w|uuu":   false,
+		"w|w|uuu|u": true,
+		"w|w|ccccc": true,
+	} {
+		if _, outage := timeline(t, letters, v1alpha1.Stalls{}); (outage.Loop() != "") != wantLoop {
+			t.Errorf("%s: want a loop: %t, got %q", letters, wantLoop, outage.Loop())
 		}
 	}
 }
