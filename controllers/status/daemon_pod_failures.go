@@ -61,22 +61,29 @@ func podStopping(v view) (string, string, bool) {
 	return plan.ReasonStopping, fmt.Sprintf("pod %s is terminating", v.o.Pod.Name), true
 }
 
-// unboundClaim returns advice on a missing or mistyped storage class if the pod may be waiting for
-// one, and "" otherwise. The operator has no permission to check whether the class exists.
-func unboundClaim(o *plan.Observed) string {
+// unboundClaim returns advice on the storage class and the access mode if the pod may be waiting for
+// a volume, and "" otherwise. The operator has no permission to check what the classes offer.
+func unboundClaim(o *plan.Observed) (advice string) {
 	if o.Pod == nil || o.Pod.Spec.NodeName != "" || o.Claim == nil || o.Claim.Status.Phase != corev1.ClaimPending {
 		return ""
 	}
-	class := o.TauDaemon.Spec.Ledger.Volume.StorageClassName
+	volume := &o.TauDaemon.Spec.Ledger.Volume
 	switch {
-	case class == nil && o.Claim.Spec.StorageClassName == nil: // Kubernetes fills in a default, even a later one
-		return " (the cluster has no default storage class. The pod starts after kubectl annotate " +
+	case volume.StorageClassName != nil:
+		advice = fmt.Sprintf(" (PersistentVolumeClaim %s has no volume of the class %q yet. If the class is wrong, "+
+			"delete this resource and that claim, and apply the resource with the right class)",
+			o.Claim.Name, *volume.StorageClassName)
+	case o.Claim.Spec.StorageClassName == nil: // Kubernetes fills in a default, even a later one
+		advice = " (the cluster has no default storage class. The pod starts after kubectl annotate " +
 			"storageclass CLASS storageclass.kubernetes.io/is-default-class=true)"
-	case class == nil:
-		return ""
 	}
-	return fmt.Sprintf(" (PersistentVolumeClaim %s has no volume of the class %q yet. If the class is wrong, "+
-		"delete this resource and that claim, and apply the resource with the right class)", o.Claim.Name, *class)
+	// An agent that has had a ledger has had a volume of this mode, and must not lose its status.
+	if volume.AccessMode == corev1.ReadWriteOncePod && o.TauDaemon.Status.Ledger == nil {
+		advice += fmt.Sprintf(". If your storage does not offer ReadWriteOncePod, delete this resource and its empty "+
+			"PersistentVolumeClaim %s, and apply the resource with spec.ledger.volume.accessMode: ReadWriteOnce",
+			o.Claim.Name)
+	}
+	return advice
 }
 
 // strandedClaim returns advice for a pod that may be waiting for its volume's node, and "" otherwise.

@@ -98,6 +98,32 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 	}
 }
 
+func TestUnboundClaimNamesTheAccessMode(t *testing.T) {
+	for name, c := range map[string]struct {
+		given func(*scene)
+		want  bool
+	}{
+		"no class":          {func(*scene) {}, true},
+		"the default class": {func(s *scene) { s.Claim.Spec.StorageClassName = new("standard") }, true},
+		"a class by name":   {func(s *scene) { s.TD.Spec.Ledger.Volume.StorageClassName = new("fast") }, true},
+		"a bound claim":     {func(s *scene) { s.Claim.Status.Phase = corev1.ClaimBound }, false},
+		"ReadWriteOnce":     {func(s *scene) { s.TD.Spec.Ledger.Volume.AccessMode = corev1.ReadWriteOnce }, false},
+		"it has run before": {func(s *scene) { s.TD.Status.Ledger = &v1alpha1.LedgerReport{} }, false},
+	} {
+		s := plantest.New(t)
+		s.TD.Status.Ledger = nil
+		s.Pod.Spec.NodeName = ""
+		s.Claim = &corev1.PersistentVolumeClaim{}
+		s.Claim.Status.Phase = corev1.ClaimPending
+		c.given(s)
+		advice := unboundClaim(s.Observed())
+		plain.Check(t, advice)
+		if strings.Contains(advice, "spec.ledger.volume.accessMode: ReadWriteOnce") != c.want {
+			t.Errorf("%s: want advice on the access mode: %t, got %q", name, c.want, advice)
+		}
+	}
+}
+
 func TestReadyNamesARecreatedServiceAccount(t *testing.T) {
 	s := plantest.New(t)
 	s.AccountAfterPod = time.Second
