@@ -381,6 +381,23 @@ func TestReleaseIsUpgradedToAnotherVersion(t *testing.T) {
 	release("uninstall", "taudaemon")
 }
 
+// TestRenderedChartIsAdopted follows the advice of hack/deploy, which looks for the text of this refusal.
+func TestRenderedChartIsAdopted(t *testing.T) {
+	namespace := envtest.Namespace(t)
+	release := []string{
+		"taudaemon", chart, "--kubeconfig", envtest.KubeConfig(t), "--namespace", namespace, "--no-hooks",
+		"--set", "crds.install=false,watchNamespaces={" + namespace + "}",
+	}
+	apply(t, namespace, must(t, slices.Concat([]string{"template"}, release)...))
+	const refusal = "invalid ownership metadata"
+	_, said, err := helm(t, slices.Concat([]string{"upgrade", "--install", "--dry-run=server"}, release)...)
+	if err == nil || !strings.Contains(said, refusal) {
+		t.Fatalf("expected a refusal with %q, found %v: %s", refusal, err, said)
+	}
+	must(t, slices.Concat([]string{"install", "--take-ownership", "--force-conflicts"}, release)...)
+	must(t, slices.Concat([]string{"upgrade", "--install", "--dry-run=server"}, release)...)
+}
+
 // TestTeamInstallsWithoutRightsInTheCluster installs the chart as the administrator
 // of one namespace. A cluster administrator created the operator's rights there.
 func TestTeamInstallsWithoutRightsInTheCluster(t *testing.T) {
