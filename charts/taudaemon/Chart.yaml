@@ -6,5 +6,6 @@ sources: [https://github.com/taudaemon/taudaemon]
 type: application
 version: 0.6.0
 appVersion: 0.6.0
-# The oldest Kubernetes on which the operator was run. The -0 admits versions such as 1.34.1-eks.
+# Kubernetes 1.31 to 1.33 refuse both CRDs, because the estimated cost of their validation rules exceeds the budget.
+# The -0 admits versions such as 1.34.1-eks.
 kubeVersion: ">=1.34.0-0"

@@ -62,7 +62,8 @@ func makeFolder(stateDir string) error {
 		return fmt.Errorf("commands folder: expected a folder at %s, found a link", dir)
 	}
 	if err := os.Chmod(dir, 0o700); err != nil {
-		return fmt.Errorf("commands folder: %w", err)
+		return fmt.Errorf("commands folder: %w; it must belong to this user, and be on a writable disk, "+
+			"not on an SMB share such as Azure Files", err)
 	}
 	return nil
 }
