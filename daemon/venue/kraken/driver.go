@@ -51,6 +51,7 @@ type driver struct {
 	keyLimitedUntil time.Time // the same after a rate limit of the key
 	bidPausedUntil  time.Time // the same after a rate limit of the ticker
 	lookedForStop   bool      // see findRestingStop
+	lateSell        string    // the last immediate sell that a query has shown as still open
 	missed          missedOrder
 	bought          lastBuy
 	takerRate       fixed.Value

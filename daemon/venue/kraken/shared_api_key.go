@@ -22,7 +22,8 @@ import (
 //  4. A routine read takes an older response, to keep the counter low.
 //  5. A read that has neither a response nor room waits for one of them.
 //  6. A market without a position waits for room before its preflight and its ticks.
-//  7. Preflights give way to an exit, and routine reads too while it searches for a lost order.
+//  7. Preflights give way to an exit, and routine reads too while it searches for a lost order. So do
+//     the queries of a sell whose status is late.
 //  8. While reads keep failing, they are repeated only with room to spare, or after outagePause. A
 //     failed read serves no other market, so an outage would otherwise use up the calls that the
 //     exits need when it ends.
