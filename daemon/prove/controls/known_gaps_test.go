@@ -35,8 +35,8 @@ func gaps() []gap {
 		}},
 		{"not proven: a long's amount, its wait, and the denial of a partial exit", []string{
 			"LongExpired", "LongWithdrawn", "NewerLong", "FellThroughStop", "SoldSinceLong", "ApprovalLapsed",
-			"ApprovalDenied", "AgentStopped",
-			"LedgerRestored", "StrategyChanged", "NotFilled", "Observation.TransientFault", "Params.SingleTry",
+			"ApprovalDenied", "AgentStopped", "LedgerRestored", "StrategyChanged", "NotFilled", "PriceRoseTooFar",
+			"Observation.TransientFault", "Params.SingleTry",
 			"PartTooSmall", "RestTooSmall", "StopNotReplaceable", "PartNeedsGas", "TooManyParts",
 		}},
 		{"not proven: an optional exchange stop", []string{"Params.StopOptional"}},

@@ -36,6 +36,8 @@ type violation struct {
 	// outageMaySell is set if the quorum has been lost for as long as the manifest keeps a
 	// position.
 	outageMaySell bool
+	// tolerance is oracle.toleranceBps as a fraction.
+	tolerance float64
 	delays        delays
 	lateness
 	// leaseLost is set if a slow API server has left the daemon without its Lease.
@@ -58,6 +60,7 @@ func (s *swarmWorld) newViolation(p property, tr *trade) violation {
 		levels:          tr.levels,
 		bookReachedStop: tr.lowestBid*0.998 <= tr.stop,
 		outageMaySell:   lostForLong && !agentspec.OutlastsOutages(s.spec),
+		tolerance:       float64(s.spec.Oracle.ToleranceBps) / 10_000,
 		delays:          s.delays,
 		lateness:        s.lateness(),
 		leaseLost:       s.leaseLost,
@@ -141,6 +144,14 @@ var exceptions = []exception{
 		applies: func(v *violation, w witnesses) bool {
 			noBid := v.venue == paperVenue || w.shown == 0
 			return noBid && w.trueSources == 1 && w.falseSources == 1
+		},
+	},
+	{
+		name:       "a stop lies within the tolerance of two sources",
+		excuses:    []property{sellsOnlyForACause},
+		limitation: "Two sources that are both within `oracle.toleranceBps` of their average give that average",
+		applies: func(v *violation, w witnesses) bool {
+			return w.trueSources == 1 && w.falseSources == 1 && w.price*(1-v.tolerance) <= v.stop
 		},
 	},
 	{
