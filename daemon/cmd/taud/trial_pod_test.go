@@ -1,7 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -67,6 +69,20 @@ func TestTrialChecksAConfigurationWithoutTheVenueOrALedger(t *testing.T) {
 	}
 	if got := trial(t, "http://127.0.0.1:1", "", "--skip-prices"); got != "" {
 		t.Errorf("with --skip-prices: expected a pass, found %q", got)
+	}
+}
+
+// The output of a trial pod goes to the cluster's logs.
+func TestTrialLogsNothingThatAServerSendsAfterItsResponse(t *testing.T) {
+	var logged bytes.Buffer
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&logged)
+	if got := trial(t, "http://127.0.0.1:1", "", "--skip-prices"); got != "" {
+		t.Fatalf("expected a pass, found %q", got)
+	}
+	log.Printf("Unsolicited response received on idle HTTP channel starting with %q", "TOKEN") // as net/http does
+	if logged.Len() > 0 {
+		t.Errorf("expected no output of the standard logger, found %q", &logged)
 	}
 }
 
