@@ -6,6 +6,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -148,6 +149,9 @@ func outline(bare, set *appsv1.StatefulSet) {
 	}
 }
 
+// longestCachedCommand is more than any valid command has, so a command that is cut stays invalid.
+const longestCachedCommand = 1024
+
 // slimTauDaemon strips the fields of a TauDaemon that only other programs read, such as kubectl's
 // last-applied configuration.
 func slimTauDaemon(in any) (any, error) {
@@ -157,11 +161,14 @@ func slimTauDaemon(in any) (any, error) {
 	}
 	td.ManagedFields = nil
 	td.Labels = nil
-	for name := range td.Annotations {
-		if !slices.Contains(plan.CommandAnnotations, name) {
-			delete(td.Annotations, name)
+	td.OwnerReferences = nil
+	commands := map[string]string{} // A map keeps its memory when entries are deleted from it.
+	for _, name := range plan.CommandAnnotations {
+		if value, found := td.Annotations[name]; found {
+			commands[name] = strings.Clone(value[:min(len(value), longestCachedCommand)])
 		}
 	}
+	td.Annotations = commands
 	return td, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"runtime"
+	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -73,6 +74,45 @@ func TestAgentTakesLittleOfTheOperatorsMemory(t *testing.T) {
 	t.Logf("%.1f KiB an agent", float64(each)/1024)
 	if each > most {
 		t.Errorf("expected at most %d KiB an agent, found %d", most>>10, each>>10)
+	}
+}
+
+func TestHugeResourceTakesLittleOfTheCache(t *testing.T) {
+	const most = 64 << 10
+	keys := map[string]string{}
+	for i := range 50_000 {
+		keys[fmt.Sprint(i)] = ""
+	}
+	for name, inflate := range map[string]func(*v1alpha1.TauDaemon){
+		"affinity":    func(td *v1alpha1.TauDaemon) { withEmptyTerms(100_000)(&td.Spec) },
+		"annotations": func(td *v1alpha1.TauDaemon) { td.Annotations = keys },
+		"finalizers":  func(td *v1alpha1.TauDaemon) { td.Finalizers = make([]string, 100_000) },
+		"owners":      func(td *v1alpha1.TauDaemon) { td.OwnerReferences = make([]metav1.OwnerReference, 10_000) },
+		"a command": func(td *v1alpha1.TauDaemon) {
+			td.Annotations = map[string]string{v1alpha1.AnnotationVerb: strings.Repeat("a", 250_000)}
+		},
+	} {
+		td := &v1alpha1.TauDaemon{}
+		inflate(td)
+		encoded, err := json.Marshal(td)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var cached [4]v1alpha1.TauDaemon
+		before := heap()
+		for i := range cached {
+			if err := json.Unmarshal(encoded, &cached[i]); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := slimTauDaemon(&cached[i]); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if each := (int(heap()) - int(before)) / len(cached); each > most {
+			t.Errorf("%s: expected at most %d KiB in the cache, found %d", name, most>>10, each>>10)
+		}
+		runtime.KeepAlive(&cached)
+		runtime.KeepAlive(encoded)
 	}
 }
 

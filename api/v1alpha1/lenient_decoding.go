@@ -23,6 +23,7 @@ import (
 // An incomplete spec still identifies its agent, but must never be run or written back.
 type Undecoded struct {
 	// Spec and Status name the fields of that part with their errors, or are "" if it is complete.
+	// Spec also names the fields of the metadata that are too large.
 	Spec, Status string
 }
 
@@ -33,12 +34,21 @@ type (
 )
 
 // UnmarshalJSON decodes as much of the spec and the status as it can, and sets td.Undecoded.
-// It returns an error only if text is not a JSON object, or has malformed metadata.
-func (td *TauDaemon) UnmarshalJSON(text []byte) (err error) {
+// It leaves out a field that is too large: see size_limits.go. It returns an error only if text is
+// not a JSON object, or has malformed metadata.
+func (td *TauDaemon) UnmarshalJSON(text []byte) error {
+	text, problems, err := omitLargeFields(text)
+	if err != nil {
+		return err
+	}
 	td.Undecoded = Undecoded{}
 	if utiljson.Unmarshal(text, (*plainTauDaemon)(td)) != nil {
 		td.Undecoded, err = decodeParts(text, &td.TypeMeta, &td.ObjectMeta, &td.Spec, &td.Status)
 	}
+	if td.Undecoded.Spec != "" {
+		problems = append(problems, td.Undecoded.Spec)
+	}
+	td.Undecoded.Spec = strings.Join(problems, "; ")
 	return err
 }
 
