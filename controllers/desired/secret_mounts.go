@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -66,16 +67,25 @@ func (s secretKeys) addExchange(ref *v1alpha1.SecretReference) {
 	s.add(ref, credential.APIKey, credential.PrivateKey, credential.AllowedHosts)
 }
 
+// maxInsertedKeys bounds the keys that one price source or venue takes from its Secret. A reference
+// of a few bytes adds hundreds of bytes to the pod, and so to the operator's memory.
+const maxInsertedKeys = 32
+
 // addInserted adds the keys that the texts reference as $(KEY).
 func (s secretKeys) addInserted(ref *v1alpha1.SecretReference, texts ...string) error {
+	var all []string
 	for _, text := range texts {
 		keys, err := credential.Inserted(text)
 		if err != nil {
 			return err
 		}
-		if len(keys) > 0 {
-			s.add(ref, append(keys, credential.AllowedHosts)...)
-		}
+		all = append(all, keys...)
+	}
+	if len(all) > maxInsertedKeys {
+		return fmt.Errorf("may have at most %d references of the form $(KEY), and has %d", maxInsertedKeys, len(all))
+	}
+	if len(all) > 0 {
+		s.add(ref, append(all, credential.AllowedHosts)...)
 	}
 	return nil
 }

@@ -21,6 +21,9 @@ const (
 	longHoldKernel = "v35_long_hold.tau"
 	// maxSpecBytes bounds a user's spec before it is parsed. The largest bundled one has 7 KB.
 	maxSpecBytes = 64 << 10
+	// maxSpecKeys bounds the keys of a user's ConfigMap, because the operator keeps an error for each
+	// wrong one. It is well above the nine specs and the most rule files that an agent may have.
+	maxSpecKeys = 64
 	// ownKernel is the ConfigMap key of a user's kernel, and its file name in the pod. It differs
 	// from the bundled kernel's name, so that ledger records show which one ran.
 	ownKernel = "kernel.tau"
@@ -65,6 +68,10 @@ func kernelOf(set map[string]string) string {
 // of its contract. The error has one line per problem, with file, line and column where known.
 // The result also has the rule files of own, which are left to CheckRules.
 func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]string, error) {
+	if keys := len(own.Data) + len(own.BinaryData); keys > maxSpecKeys {
+		return nil, fmt.Errorf("spec.engine.specs: ConfigMap %s: expected at most %d keys, found %d",
+			own.Name, maxSpecKeys, keys)
+	}
 	set := maps.Clone(bundled)
 	var errs []error
 	supporting := map[string]contract.ID{}
