@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
@@ -27,7 +30,8 @@ type Allowed struct {
 	PodLabels, PodAnnotations []string
 }
 
-// Check returns an error with one line for each field of the spec that the lists don't allow.
+// Check returns an error with one line for each field of the spec that the lists don't allow, or
+// that no list can allow.
 func (a *Allowed) Check(td *v1alpha1.TauDaemon, settings *Settings) error {
 	var errs []error
 	check := func(field, entry, flag string, list []string) {
@@ -66,7 +70,41 @@ func (a *Allowed) Check(td *v1alpha1.TauDaemon, settings *Settings) error {
 	}
 	checkKeys("pod.labels", p.Labels, "allowed-pod-labels", a.PodLabels)
 	checkKeys("pod.annotations", p.Annotations, "allowed-pod-annotations", a.PodAnnotations)
-	return errors.Join(errs...)
+	return errors.Join(append(errs, checkAntiAffinity(td))...)
+}
+
+// checkAntiAffinity returns an error if a required term of pod anti-affinity can select a pod of
+// another namespace. The scheduler applies such a term in both directions, so the agent's pod could
+// keep any pod of the cluster off every node. All other terms and the topology spread constraints
+// can keep only the agent's own pod off a node.
+func checkAntiAffinity(td *v1alpha1.TauDaemon) error {
+	affinity := td.Spec.Pod.Affinity
+	if affinity == nil || affinity.PodAntiAffinity == nil {
+		return nil
+	}
+	isOther := func(namespace string) bool { return namespace != td.Namespace }
+	for i, term := range affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
+		if slices.ContainsFunc(term.Namespaces, isOther) || maySelectOthers(term.NamespaceSelector, td.Namespace) {
+			return fmt.Errorf("spec.pod.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[%d] "+
+				"is not allowed by the operator, because it could keep the pods of other namespaces off a node: "+
+				"remove its namespaces and namespaceSelector, or make it a preferred term", i)
+		}
+	}
+	return nil
+}
+
+// maySelectOthers reports whether a selector, which may be nil, can match a namespace other than
+// own. Only the label with a namespace's name rules that out, because any other label can be copied.
+func maySelectOthers(namespaces *metav1.LabelSelector, own string) bool {
+	if namespaces == nil {
+		return false
+	}
+	selector, err := metav1.LabelSelectorAsSelector(namespaces)
+	if err != nil {
+		return true
+	}
+	name, exact := selector.RequiresExactMatch(corev1.LabelMetadataName)
+	return !exact || name != own
 }
 
 // chartValue returns the name of the chart's value for one of the operator's flags, such as
