@@ -98,7 +98,7 @@ func (r *TauDaemonReconciler) observeSpec(ctx context.Context, o *plan.Observed)
 		o.WantedErr = files.ScriptErr
 	}
 	if o.WantedErr == nil {
-		o.WantedErr = proveRules(td, files.Specs, &o.Memory)
+		o.WantedErr = r.proveRules(td, files.Specs, &o.Memory)
 	}
 	if o.WantedErr == nil {
 		o.Wanted, o.WantedErr = r.render(td, o)
@@ -115,12 +115,17 @@ func (r *TauDaemonReconciler) observeSpec(ctx context.Context, o *plan.Observed)
 }
 
 // proveRules returns why a rule or a rule file is refused, or nil. It remembers the result.
-func proveRules(td *v1alpha1.TauDaemon, specs plan.UserSpecs, m *plan.Memory) error {
+func (r *TauDaemonReconciler) proveRules(td *v1alpha1.TauDaemon, specs plan.UserSpecs, m *plan.Memory) error {
 	from := plan.HashJSON([]any{agentspec.RulesInputs(&td.Spec), specs.Own, agentspec.OwnStrategy(&td.Spec)})
-	if m.RulesFrom != from {
-		m.RulesErr = desired.CheckRules(td, specs.Set)
-		m.RulesFrom = from
+	if m.RulesFrom == from {
+		return m.RulesErr
 	}
+	if len(td.Spec.Risk.Rules) > 0 || td.Spec.Engine.Specs != nil { // An agent without rules waits for no other.
+		r.proving.Lock()
+		defer r.proving.Unlock()
+	}
+	m.RulesErr = desired.CheckRules(td, specs.Set)
+	m.RulesFrom = from
 	return m.RulesErr
 }
 

@@ -47,7 +47,7 @@ func TestRulesMustFitTheLedgerBesideTheSpecs(t *testing.T) {
 	var td v1alpha1.TauDaemon
 	withRule("lost and count(lost, since(won)) >= 2")(&td.Spec)
 	large := plan.UserSpecs{Set: map[string]string{"kernel.tau": strings.Repeat("#", 45_000)}}
-	err := proveRules(&td, large, &plan.Memory{})
+	err := new(TauDaemonReconciler).proveRules(&td, large, &plan.Memory{})
 	if err == nil || !strings.Contains(err.Error(), "at most 45056 bytes") {
 		t.Errorf("expected an error about the size, found %v", err)
 	}
@@ -57,8 +57,8 @@ func TestSameRulesAreProvenOnce(t *testing.T) {
 	var td v1alpha1.TauDaemon
 	var m plan.Memory
 	withRule("lots")(&td.Spec)
-	first := proveRules(&td, plan.UserSpecs{}, &m)
-	second := proveRules(&td, plan.UserSpecs{}, &m)
+	first := new(TauDaemonReconciler).proveRules(&td, plan.UserSpecs{}, &m)
+	second := new(TauDaemonReconciler).proveRules(&td, plan.UserSpecs{}, &m)
 	if first == nil || first != second { //nolint:errorlint // another proof would make another error
 		t.Errorf("expected the same error twice, found %v and %v", first, second)
 	}

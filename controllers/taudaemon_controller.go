@@ -65,6 +65,9 @@ type TauDaemonReconciler struct {
 	accounts  accounts
 	slots     rolloutSlots
 	standbys  standbyLimiter
+	// proving is held while an agent's rules are proven. The proof of one short rule can take tens of
+	// megabytes, so proofs in all workers at once would exhaust the operator's memory.
+	proving sync.Mutex
 	// inFlight holds the start time of each running reconcile, by resource name.
 	inFlight sync.Map
 	// started is the result of Started.
