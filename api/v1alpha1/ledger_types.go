@@ -60,7 +60,7 @@ const (
 type VolumeSpec struct {
 	// size is how much storage to request for the ledger. You can increase it later if the storage
 	// class allows volume expansion. A value below the current size has no effect. Default: 10Gi.
-	// +kubebuilder:validation:XValidation:rule="size(string(self)) <= 64 && !string(self).matches('[eE][+-]?[0-9]{3}') && quantity(string(self)).isGreaterThan(quantity('0'))",message="must be above 0 and have at most 64 characters, such as 10Gi"
+	// +kubebuilder:validation:XValidation:rule="size(string(self)) <= 64 && !string(self).matches('[eE][+-]?[0-9]{3}') && quantity(string(self)).isGreaterThan(quantity('0'))",message="must be above 0, with at most 64 characters, such as 10Gi"
 	// +kubebuilder:default="10Gi"
 	// +optional
 	Size resource.Quantity `json:"size,omitzero"`
