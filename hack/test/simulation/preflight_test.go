@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
@@ -84,18 +85,19 @@ func TestPreflightThatTimedOutBlamesNoKeyAndIsRepeatedBetweenTicks(t *testing.T)
 	})
 }
 
-// The exchange rejects every immediate sell, as it would those of a faulty release. Buys and stops are right.
+// The exchange rejects every immediate sell, as it would those of a faulty release. In one case it
+// rejects the buys too.
 func TestAgentThatCouldNotSellBuysNothing(t *testing.T) {
 	for venue, rejection := range map[string]string{
 		"kraken":  `{"error": ["EGeneral:Invalid arguments:timeinforce"]}`,
 		"binance": `{"code": -1115, "msg": "Invalid timeInForce."}`,
 	} {
-		for _, interval := range []string{"15s", "1h"} {
+		for interval, side := range map[string]string{"15s": "=sell", "1h": "=sell", "1m": ""} {
 			broken := true
 			prepare := func(w *world) {
 				w.intercept = func(rw http.ResponseWriter, r *http.Request, body []byte) bool {
 					form := strings.ToLower(r.URL.RawQuery + string(body))
-					if !broken || !strings.Contains(form, "=sell") || !strings.Contains(form, "=ioc") {
+					if !broken || !strings.Contains(form, side) || !strings.Contains(form, "=ioc") {
 						return false
 					}
 					if venue == "binance" {
@@ -109,6 +111,13 @@ func TestAgentThatCouldNotSellBuysNothing(t *testing.T) {
 			r := runPrepared(t, s, s.command(), traceOutput(), prepare, func(w *world) {
 				if fills := w.fills(); fills != "" {
 					t.Errorf("%s: expected no buy, found %q", s, fills)
+				}
+				blocked := false
+				for record := range ledger.Scan(w.ledgerDir(), 0) {
+					blocked = blocked || record != nil && strings.Contains(string(record.Body()), "SellNotPermitted")
+				}
+				if !blocked {
+					t.Errorf("%s: expected a tick with the block that stops a rollout, found none", s)
 				}
 				broken = false
 				w.await(time.Hour, w.holding)
