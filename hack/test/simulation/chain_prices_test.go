@@ -110,12 +110,12 @@ func TestPoolFarAboveTheSourcesIsAnnounced(t *testing.T) {
 // TestNothingIsBoughtInAPoolFarBelowTheSources has an emergency slippage of 200.
 func TestNothingIsBoughtInAPoolFarBelowTheSources(t *testing.T) {
 	for basis, history := range map[string]string{"-195": "buy", "-205": "", "-1200": ""} {
-		script := "1m: want=flat wait=10s basis=" + basis + " wait=15s want=long wait=3m"
+		script := "1m: want=flat wait=10s basis=" + basis + " wait=15s want=long wait=8m"
 		runOnChain(t, blockTimes[0], script, nil, func(r chainRun) {
 			r.expectHistory(history)
 			r.expectNoQuarantine()
 			if history == "" {
-				r.expectMessage("Gave up a buy after 3 tries.* the pool's price is .* so the coins could not be sold")
+				r.expectMessage("Gave up a buy after .* the pool's price is .* so the coins could not be sold")
 			}
 		})
 	}

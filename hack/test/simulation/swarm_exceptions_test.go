@@ -38,7 +38,7 @@ type violation struct {
 	outageMaySell bool
 	// tolerance is oracle.toleranceBps as a fraction.
 	tolerance float64
-	delays        delays
+	delays    delays
 	lateness
 	// leaseLost is set if a slow API server has left the daemon without its Lease.
 	leaseLost bool
