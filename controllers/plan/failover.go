@@ -27,7 +27,8 @@ import (
 //  3. No claim is deleted whose daemon may have held the Lease, and no pod is force-deleted.
 //  4. A standby is replaced if its node does not start it in time, or if the template changes. It may wait
 //     for a node for any time, because an autoscaler adds one only for a pod that keeps waiting.
-//  5. KeptPerDay kept claims that are younger than a day stop further standbys.
+//  5. A standby repels the original's pod. If it has taken that pod's node, it stops, and the original goes first.
+//  6. KeptPerDay kept claims that are younger than a day stop further standbys.
 
 const (
 	// standbyStart is how long the first standby may wait for a kubelet to accept its pod. The standby's
@@ -55,19 +56,30 @@ type Instance struct {
 // scheduler has chosen a node for the volume, the pod waits for that node, which may be dead.
 func (i Instance) WaitsForNode() bool {
 	pod := i.Pod
-	if pod == nil || i.Claim == nil || !unschedulable(pod) {
+	if pod == nil || i.Claim == nil || !unschedulable(pod) || schedulerSays(pod, "unbound immediate") {
 		return false
 	}
 	tiedByVolume := i.Claim.Spec.VolumeName != "" && slices.ContainsFunc(pod.Status.Conditions, blamesVolume)
 	return !tiedByVolume && i.Claim.Annotations[volume.AnnotationSelectedNode] == ""
 }
 
-// unschedulable reports whether the scheduler has found no node for the pod.
-func unschedulable(pod *corev1.Pod) bool {
+// displaces reports whether another instance's pod keeps the agent's own pod off its node. That happens if
+// the agent's pod was absent when the standby was scheduled. The standby may be unable to restore the ledger.
+func (o *Observed) displaces(i Instance) bool {
+	return o.Pod != nil && schedulerSays(o.Pod, "existing pods anti-affinity") &&
+		i.Pod != nil && i.Pod.Spec.NodeName != "" && i.Pod.Spec.NodeName == o.Node()
+}
+
+// schedulerSays reports whether the pod has no node, and the scheduler's reasons include that text. The
+// scheduler has no codes for them.
+func schedulerSays(pod *corev1.Pod, text string) bool {
 	return pod.Spec.NodeName == "" && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse
+		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse && strings.Contains(c.Message, text)
 	})
 }
+
+// unschedulable reports whether the scheduler has found no node for the pod.
+func unschedulable(pod *corev1.Pod) bool { return schedulerSays(pod, "") }
 
 // Failover is the plan for the standby and for earlier instances, by their numbers in
 // Observed.Others.
@@ -96,7 +108,7 @@ func decideFailover(o *Observed, p *Plan) (f Failover) {
 		case standby && tookOver(o.ReportOf(i.Pod), p):
 			f.Standby = n
 			f.Won = true
-		case standby && f.Standby == 0 && wanted && o.mayStillWin(i):
+		case standby && f.Standby == 0 && wanted && o.mayStillWin(i) && !o.displaces(i):
 			f.Standby = n
 		case i.Set != nil:
 			f.Stop = append(f.Stop, n)
@@ -177,13 +189,15 @@ func (o *Observed) Silence() time.Duration {
 // observeSilence starts or restarts the clock of Silence.
 func (o *Observed) observeSilence() {
 	m := &o.Memory
+	displaced := false
 	for _, i := range o.Others {
 		if i.WaitsForNode() {
 			m.standbyWaited = o.Now
 		}
+		displaced = displaced || o.displaces(i)
 	}
 	switch {
-	case o.LiveReplicas() == 0 || o.silenceExplained():
+	case o.LiveReplicas() == 0 || displaced || o.silenceExplained():
 		m.silentSince = time.Time{}
 	case m.silentSince.IsZero():
 		m.silentSince = o.Now

@@ -142,6 +142,15 @@ func TestLeaseDecidesAboutAStandby(t *testing.T) {
 	}
 	noRoom := unscheduled("1 Insufficient cpu")
 	noVolume := unscheduled("1 node(s) had volume node affinity conflict")
+	noProvisioner := unscheduled("pod has unbound immediate PersistentVolumeClaims")
+	repels := func(o *plan.Observed, i *plan.Instance) {
+		i.Pod.Spec.NodeName = "old"
+		o.TauDaemon.Status.Daemon = &v1alpha1.DaemonStatus{Node: "old"}
+		unscheduled("1 node(s) didn't satisfy existing pods anti-affinity rules")(o, &plan.Instance{Pod: o.Pod})
+		o.Others = map[int]plan.Instance{1: *i}
+		o.ObserveReport()
+	}
+	elsewhere := func(_ *plan.Observed, i *plan.Instance) { i.Pod.Spec.NodeName = "other" }
 	evicted := func(o *plan.Observed, i *plan.Instance) { i.Pod.DeletionTimestamp = new(metav1.NewTime(o.Now)) }
 	later := func(o *plan.Observed, _ *plan.Instance) { o.Now = o.Now.Add(time.Minute) }
 	afterAnHour := func(o *plan.Observed, i *plan.Instance) {
@@ -163,33 +172,36 @@ func TestLeaseDecidesAboutAStandby(t *testing.T) {
 		changes []change
 		want    plan.Failover
 	}{
-		"it waits":                {[]change{later}, plan.Failover{Standby: 1}},
-		"it halts":                {[]change{halts, epoch(1)}, plan.Failover{Standby: 1}},
-		"the user's halt":         {[]change{halts, ordered}, plan.Failover{Standby: 1, Won: true}},
-		"the operator's halt":     {[]change{halts, ordered, keyInUse}, plan.Failover{Standby: 1}},
-		"it runs":                 {[]change{reports(v1alpha1.PhaseRunning)}, plan.Failover{Standby: 1, Won: true}},
-		"no kubelet yet":          {[]change{pending}, plan.Failover{Standby: 1}},
-		"no kubelet in time":      {[]change{pending, later}, plan.Failover{Standby: 2, Stop: one}},
-		"it waits for a node":     {[]change{noRoom, later}, plan.Failover{Standby: 1}},
-		"an edit while it waits":  {[]change{noRoom, edited}, plan.Failover{Standby: 2, Stop: one}},
-		"its volume is stuck":     {[]change{noVolume, later}, plan.Failover{Standby: 2, Stop: one}},
-		"its volume needs a node": {[]change{noVolume, unbound, later}, plan.Failover{Standby: 1}},
-		"a later one has longer":  {[]change{pending, afterAnHour, later}, plan.Failover{Standby: 1}},
-		"its node dies":           {[]change{evicted, later}, plan.Failover{Standby: 2, Stop: one, Kept: one}},
-		"an edit":                 {[]change{edited}, plan.Failover{Standby: 2, Stop: one}},
-		"a later one has won":     {[]change{overtaken}, plan.Failover{Standby: 3, Stop: one}},
-		"the original is back":    {[]change{back}, plan.Failover{Stop: one}},
-		"the ledger has moved":    {[]change{moved}, plan.Failover{Stop: one}},
-		"its pod still runs":      {[]change{back, stopped}, plan.Failover{}},
-		"it never led":            {[]change{back, gone}, plan.Failover{Unused: one}},
-		"the original rebooted":   {[]change{back, gone, epoch(1)}, plan.Failover{Unused: one}},
-		"it led":                  {[]change{halts, gone, epoch(1)}, plan.Failover{Standby: 2, Kept: one}},
-		"it may have led":         {[]change{back, gone, epoch(2)}, plan.Failover{Kept: one}},
-		"the Lease is new":        {[]change{back, gone, newLease}, plan.Failover{Kept: one}},
-		"it has no pod yet":       {[]change{noPod}, plan.Failover{Standby: 1}},
-		"it has no claim":         {[]change{back, noClaim}, plan.Failover{Stop: one}},
-		"its claim is deleted":    {[]change{back, gone, epoch(2), deleted}, plan.Failover{}},
-		"it has no volume":        {[]change{back, gone, epoch(2), unbound}, plan.Failover{Unused: one}},
+		"it waits":                   {[]change{later}, plan.Failover{Standby: 1}},
+		"it halts":                   {[]change{halts, epoch(1)}, plan.Failover{Standby: 1}},
+		"the user's halt":            {[]change{halts, ordered}, plan.Failover{Standby: 1, Won: true}},
+		"the operator's halt":        {[]change{halts, ordered, keyInUse}, plan.Failover{Standby: 1}},
+		"it runs":                    {[]change{reports(v1alpha1.PhaseRunning)}, plan.Failover{Standby: 1, Won: true}},
+		"no kubelet yet":             {[]change{pending}, plan.Failover{Standby: 1}},
+		"no kubelet in time":         {[]change{pending, later}, plan.Failover{Standby: 2, Stop: one}},
+		"it waits for a node":        {[]change{noRoom, later}, plan.Failover{Standby: 1}},
+		"an edit while it waits":     {[]change{noRoom, edited}, plan.Failover{Standby: 2, Stop: one}},
+		"it gets no volume":          {[]change{noProvisioner, unbound, later}, plan.Failover{Standby: 2, Stop: one}},
+		"it has the original's node": {[]change{repels}, plan.Failover{Stop: one}},
+		"it has another node":        {[]change{repels, elsewhere}, plan.Failover{Standby: 1}},
+		"its volume is stuck":        {[]change{noVolume, later}, plan.Failover{Standby: 2, Stop: one}},
+		"its volume needs a node":    {[]change{noVolume, unbound, later}, plan.Failover{Standby: 1}},
+		"a later one has longer":     {[]change{pending, afterAnHour, later}, plan.Failover{Standby: 1}},
+		"its node dies":              {[]change{evicted, later}, plan.Failover{Standby: 2, Stop: one, Kept: one}},
+		"an edit":                    {[]change{edited}, plan.Failover{Standby: 2, Stop: one}},
+		"a later one has won":        {[]change{overtaken}, plan.Failover{Standby: 3, Stop: one}},
+		"the original is back":       {[]change{back}, plan.Failover{Stop: one}},
+		"the ledger has moved":       {[]change{moved}, plan.Failover{Stop: one}},
+		"its pod still runs":         {[]change{back, stopped}, plan.Failover{}},
+		"it never led":               {[]change{back, gone}, plan.Failover{Unused: one}},
+		"the original rebooted":      {[]change{back, gone, epoch(1)}, plan.Failover{Unused: one}},
+		"it led":                     {[]change{halts, gone, epoch(1)}, plan.Failover{Standby: 2, Kept: one}},
+		"it may have led":            {[]change{back, gone, epoch(2)}, plan.Failover{Kept: one}},
+		"the Lease is new":           {[]change{back, gone, newLease}, plan.Failover{Kept: one}},
+		"it has no pod yet":          {[]change{noPod}, plan.Failover{Standby: 1}},
+		"it has no claim":            {[]change{back, noClaim}, plan.Failover{Stop: one}},
+		"its claim is deleted":       {[]change{back, gone, epoch(2), deleted}, plan.Failover{}},
+		"it has no volume":           {[]change{back, gone, epoch(2), unbound}, plan.Failover{Unused: one}},
 	} {
 		o := plantest.Silent(t).Observed()
 		standby := plan.Instance{Set: o.StatefulSet.DeepCopy(), Pod: o.Pod.DeepCopy()}
