@@ -16,12 +16,16 @@ import (
 
 // denyApplies rejects the operator's applies of that kind, as a webhook does.
 func (w *world) denyApplies(kind string) {
+	w.failApplies(kind, apierrors.NewBadRequest("denied by a webhook"))
+}
+
+func (w *world) failApplies(kind string, err error) {
 	w.r.Client = interceptor.NewClient(w.r.Client.(client.WithWatch), interceptor.Funcs{
 		Apply: func(
 			ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, a ...client.ApplyOption,
 		) error {
 			if *o.(interface{ GetKind() *string }).GetKind() == kind {
-				return apierrors.NewBadRequest("denied by a webhook")
+				return err
 			}
 			return c.Apply(ctx, o, a...)
 		},

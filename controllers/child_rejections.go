@@ -2,6 +2,9 @@ package controllers
 
 import (
 	"context"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/status"
@@ -74,10 +77,15 @@ func startsOnALedger(a *applier, _ context.Context) bool {
 	return a.observed.LiveReplicas() == 0 || a.plan.NewLedger
 }
 
+// notAdmitted reports whether err is a rejection, or comes from an admission webhook that is down.
+func notAdmitted(err error) bool {
+	return podRejected(err) || apierrors.IsInternalError(err) && strings.Contains(err.Error(), "failed calling webhook")
+}
+
 // run runs the step. A rejection that the next pod can do without is not returned as an error.
 func (w write) run(ctx context.Context, a *applier) status.Result {
 	done := w.step(a, ctx)
-	if !podRejected(done.Err) || w.needed(a, ctx) {
+	if !notAdmitted(done.Err) || w.needed(a, ctx) {
 		return done
 	}
 	done.OptionalRejected = done.Err.Error()

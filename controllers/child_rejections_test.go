@@ -1,12 +1,18 @@
 package controllers
 
 import (
+	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
@@ -68,6 +74,53 @@ func TestRejectedAnchorHoldsUpNoEdit(t *testing.T) {
 	w.passes()
 	if w.pod().DeletionTimestamp == nil {
 		t.Errorf("want the pod to be replaced, got %+v", w.condition(v1alpha1.ConditionUpToDate))
+	}
+}
+
+func TestWebhookThatIsDownHoldsUpNoEdit(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.holding(nil)
+	w.failApplies("Role", apierrors.NewInternalError(errors.New(`failed calling webhook "policy": timeout`)))
+	w.edit(tighterStop)
+	w.passes()
+	w.passes()
+	if w.pod().DeletionTimestamp == nil {
+		t.Errorf("want the pod to be replaced, got %+v", w.condition(v1alpha1.ConditionUpToDate))
+	}
+}
+
+func TestTrialFailsIfAnEarlierTrialPodCannotBeDeleted(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.holdsTrials = true
+	w.running(nil)
+	w.edit(tighterStop)
+	w.settle()
+	w.r.Client = interceptor.NewClient(w.r.Client.(client.WithWatch), interceptor.Funcs{
+		Delete: func(context.Context, client.WithWatch, client.Object, ...client.DeleteOption) error {
+			return apierrors.NewBadRequest("denied by a webhook")
+		},
+	})
+	w.edit(memoryLimit("300Mi"))
+	w.passes()
+	w.expectStalled(v1alpha1.ReasonTrialFailed, "denied by a webhook")
+}
+
+func TestStrategyIsNotMovedWithoutItsNetworkPolicy(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.running(withModel("model:1"))
+	pod := bootPod(t, w.ctx, w.c, w.strategySet())
+	w.settle()
+	w.denyApplies("NetworkPolicy")
+	name := metav1.ObjectMeta{Namespace: w.ns, Name: strategyName}
+	w.must(w.c.Delete(w.ctx, &networkingv1.NetworkPolicy{ObjectMeta: name}))
+	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}
+	w.must(w.c.Status().Update(w.ctx, pod))
+	w.passes()
+	if n := ordinal(w.strategySet()); n != 0 {
+		t.Errorf("want no other pod of the strategy, got the ordinal %d", n)
 	}
 }
 

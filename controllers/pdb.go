@@ -31,7 +31,7 @@ func (a *applier) applyPDB(ctx context.Context) (done status.Result) {
 			next = plan.BudgetRejection{Warned: was.Warned}
 		case done.Err == nil:
 			next = plan.BudgetRejection{}
-		case podRejected(done.Err):
+		case notAdmitted(done.Err):
 			next.Cause = done.Err.Error()
 			next.Tried = a.observed.Now
 			next.Lasts = was.Cause != ""

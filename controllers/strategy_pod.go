@@ -105,7 +105,7 @@ func (a *applier) strategy(ctx context.Context) status.Result {
 // the next ordinal. A strategy has no volume to wait for.
 func (a *applier) moveStrategy(ctx context.Context) status.Result {
 	set := a.observed.Strategy.StatefulSet
-	if set == nil {
+	if set == nil || a.observed.Strategy.NetworkPolicy == nil { // No pod starts without its NetworkPolicy.
 		return status.Result{}
 	}
 	pod := &corev1.Pod{}

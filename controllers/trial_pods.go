@@ -47,6 +47,9 @@ func (a *applier) trial(ctx context.Context) (done status.Result) {
 			done = status.Join(done, a.remove(ctx, pod))
 		}
 	}
+	if notAdmitted(done.Err) && a.plan.Trial.Digest != "" { // The next trial pod needs the name.
+		done.Failures.Trial = done.Err.Error()
+	}
 	// The trial pod has the daemon's Secrets, so it needs the daemon's NetworkPolicy too.
 	if a.plan.Trial.Create == "" || a.observed.NoNetworkPolicy {
 		return done
