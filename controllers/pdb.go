@@ -41,7 +41,10 @@ func (a *applier) applyPDB(ctx context.Context) (done status.Result) {
 	if next.Lasts && !next.Warned {
 		next.Warned = true
 		done.Events = []status.Event{{
-			Type: corev1.EventTypeWarning, Reason: plan.ReasonBudgetRejected, Action: "Protect", Message: next.Warning(),
+			Type:    corev1.EventTypeWarning,
+			Reason:  plan.ReasonBudgetRejected,
+			Action:  "Protect",
+			Message: next.Warning(),
 		}}
 	}
 	done.Learned.Budget = &next

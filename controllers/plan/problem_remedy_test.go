@@ -19,7 +19,8 @@ func TestRemedyAddsWhatOnlyTheOperatorKnows(t *testing.T) {
 		got := plan.Remedy(c.code, "btc", c.waitsFor)
 		for _, advice := range []string{rollBack, restart} {
 			if strings.Contains(got, advice) != (advice == c.want) {
-				t.Errorf("%s while the rollout waits for %q: want only the advice %q, got %q", c.code, c.waitsFor, c.want, got)
+				t.Errorf("%s while the rollout waits for %q: want only the advice %q, got %q",
+					c.code, c.waitsFor, c.want, got)
 			}
 		}
 	}

@@ -202,7 +202,8 @@ func (o *Observed) judgeTrial(pod *corev1.Pod) trialResult {
 		return trialFailed
 	case age < patience:
 		return trialRunning
-	case c.State.Running != nil && !o.Stranded(pod), (c.State.Waiting != nil || unschedulable(pod)) && age < LongestStart:
+	case c.State.Running != nil && !o.Stranded(pod),
+		(c.State.Waiting != nil || unschedulable(pod)) && age < LongestStart:
 		return trialLate
 	}
 	return trialFailed // it may be tied to a node that has died, or that the daemon has left

@@ -110,7 +110,8 @@ func TestCoinsBoughtDuringALateStatusAreNotSold(t *testing.T) {
 			}
 			w.exchange.(kraken).buyManually(fixed.One / 5)
 			steps(300)
-			if left := w.exchange.books().coins; left != fixed.One/5 || must(replayed(w.ledgerDir())).Position.Qty != 0 {
+			left := w.exchange.books().coins
+			if left != fixed.One/5 || must(replayed(w.ledgerDir())).Position.Qty != 0 {
 				t.Errorf("%s: want only the owner's 0.2 coins, and no position in the ledger, got %s", interval, left)
 			}
 		})

@@ -73,7 +73,7 @@ func inMaintenance(r v1alpha1.Report, position v1alpha1.PositionReport, since ti
 func reconcile(s *plantest.Scene) (warnings []string) {
 	o := s.Observed()
 	next := status.Compute(o, plan.Decide(o), status.Result{})
-	for _, e := range append(status.Transitions(&s.TD.Status, next), status.Trading(o, next)...) {
+	for _, e := range append(status.Transitions(o.TauDaemon.Name, &s.TD.Status, next), status.Trading(o, next)...) {
 		if e.Type == corev1.EventTypeWarning {
 			warnings = append(warnings, e.Reason)
 		}
