@@ -123,7 +123,7 @@ func (s *signalRun) editCapital() {
 func (s *signalRun) setPrices() {
 	s.premiumBps = s.plot.premiumBps
 	if s.during(venueDearer) {
-		s.premiumBps = 20
+		s.premiumBps = 60 // The file of taud init allows 50.
 	}
 	s.shift.Store(0)
 	if s.during(aboveTarget) {

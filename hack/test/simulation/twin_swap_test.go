@@ -33,6 +33,8 @@ var (
 		noFundsOnce: 5 * time.Second,
 		unavailable: 35 * time.Second,
 		serverError: 35 * time.Second,
+		// The next order lacks its coins, so the daemon repeats the cancel, and then that order.
+		cancelIgnored: time.Second,
 	}
 )
 
