@@ -109,7 +109,11 @@ func TestCoinsBoughtDuringALateStatusAreNotSold(t *testing.T) {
 				t.Fatalf("%s: want a position that the stop has sold only in part, got none", interval)
 			}
 			w.exchange.(kraken).buyManually(fixed.One / 5)
-			steps(300)
+			steps(70) // The stop's status arrives after 40 s.
+			if coins := w.exchange.books().coins; coins != fixed.One/5 {
+				t.Errorf("%s: want the rest sold soon after the stop's status, got a balance of %s", interval, coins)
+			}
+			steps(230)
 			left := w.exchange.books().coins
 			if left != fixed.One/5 || must(replayed(w.ledgerDir())).Position.Qty != 0 {
 				t.Errorf("%s: want only the owner's 0.2 coins, and no position in the ledger, got %s", interval, left)
