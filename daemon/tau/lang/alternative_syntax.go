@@ -1,6 +1,7 @@
 package lang
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -65,10 +66,18 @@ func (p *parser) atFormula() bool {
 	return p.tok.kind == tName && slices.Contains([]string{"always", "run", "r"}, p.tok.text)
 }
 
+// These show that a text without declarations is a spec, and not a key, which could begin with "r/".
+var (
+	// formulaStart matches what follows the command "run": a parenthesis, or a stream at some time.
+	formulaStart = regexp.MustCompile(`^(\s+\(|[\s(]+\w+\[\w+\])`)
+	// timeIndex matches what follows the bracket after a stream's name.
+	timeIndex = regexp.MustCompile(`^[tn0-9]\]`)
+)
+
 // skipKeywords skips "always", "r" or "run", and an "always" after the last two.
 func (p *parser) skipKeywords() {
 	isCommand := p.tok.text != "always"
-	p.begun = p.begun || !isCommand // A key could begin with "r/".
+	p.begun = p.begun || !isCommand || formulaStart.MatchString(p.text)
 	p.advanceToken()
 	if isCommand && p.tok.kind == tName && p.tok.text == "always" {
 		p.skipKeywords()
