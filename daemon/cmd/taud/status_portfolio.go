@@ -95,7 +95,7 @@ func lastHeld(of *state.Agent) string {
 	u := explain.UnitsOf(string(of.Market))
 	text := "Its ledger ends with no position"
 	if s.Position.Qty != 0 {
-		text = "Its ledger ends with " + u.Quantity(s.Position.Qty.String())
+		text = "Its ledger ends with a position of " + u.Quantity(s.Position.Qty.String())
 	}
 	switch {
 	case s.Protected():

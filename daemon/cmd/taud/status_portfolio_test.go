@@ -30,7 +30,7 @@ func TestStoppedPaperPortfolioShowsWhatItHeldWithoutAWarning(t *testing.T) {
 	held.Must(os.CopyFS(btc.LedgerDir, os.DirFS(held.Dir)))
 	code, stdout, stderr := runCLI(t, "status")
 	const want = `2 markets, paper, all stopped. taud run starts them.
-btc: no daemon is running. Its ledger ends with 1 BTC.
+btc: no daemon is running. Its ledger ends with a position of 1 BTC.
 eth: no daemon is running. It has no ledger here.
 `
 	if got := stdout + stderr; code != 1 || got != want {
