@@ -113,6 +113,11 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 	if err := editor.Create(context.Background(), minimal(ns), client.DryRunAll); err != nil {
 		t.Errorf("expected the editor allowed on paper, found %v", err)
 	}
+	for _, pod = range []string{"a-taud-0", "a-taud-trial"} {
+		if err := exec("editor", "/opt/tau/usr/bin/cat /secrets/kraken/private-key"); !denied(err) {
+			t.Errorf("%s: expected a program of the Tau image denied, found %v", pod, err)
+		}
+	}
 	pod = "a-taud-12-0" // after a failover
 	for command, gated := range map[string]bool{
 		"/taud resolve 1 --not-executed": true,

@@ -42,8 +42,9 @@ kind: ValidatingAdmissionPolicyBinding
 metadata: {name: taudaemon-live}
 spec: {policyName: taudaemon-live, validationActions: [Deny]}
 ---
-# taud resume, approve, resolve and flatten --keep-coins run in the agent's pod. A request to exec does not show
-# the agent's mode, so this applies to paper agents too. Commands that only read or stop need no permission.
+# taud resume, approve, resolve and flatten --keep-coins run in the agent's pod, and the programs of a Tau image can
+# print the pod's Secrets. So this covers every pod that mounts those: the daemon's, a standby and the trial pod. A request
+# to exec does not show the agent's mode, so it applies to paper agents too. Commands that only read or stop need no permission.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: taudaemon-live-exec}
@@ -52,7 +53,7 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], resources: [pods/exec], operations: [CONNECT]}
   matchConditions:
-  - {name: agent, expression: "request.name.matches('-taud(-[0-9]+)?-0$')"}
+  - {name: agent, expression: "request.name.matches('-taud((-[0-9]+)?-0|-trial)$')"}
   variables:
   - {name: command, expression: "object.?command.orValue([])"}
   validations:
