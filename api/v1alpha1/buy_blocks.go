@@ -15,6 +15,9 @@ const (
 	BlockTrade BlockKind = "Trade"
 )
 
+// ReasonEngineStarting is the code of the block that lasts while the Tau binary starts for the first time.
+const ReasonEngineStarting = "EngineStarting"
+
 // Block is one reason why an agent does not buy now.
 type Block struct {
 	// code is a reason code of docs/reference/troubleshooting.md.
@@ -74,7 +77,7 @@ func (r *Report) State() State {
 		return StatePending
 	case r.Policy != nil && r.Policy.Verdict == PolicyViolated, r.needsFixFor(ProblemGrace):
 		return StateStalled
-	case r.needsFixFor(0):
+	case r.needsFixFor(0), r.HasBlock(ReasonEngineStarting):
 		return StatePending
 	case r.HasBlock("Quarantined"):
 		return StateQuarantined

@@ -6,6 +6,7 @@ import (
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 )
 
@@ -66,7 +67,11 @@ func binaryVolumes(t *v1alpha1.TauBinarySpec) []*applycore.VolumeApplyConfigurat
 }
 
 func mountBinary(c *applycore.ContainerApplyConfiguration) {
-	c.WithEnv(applycore.EnvVar().WithName("TMPDIR").WithValue(runDir)).
+	limit := applycore.EnvVarSource().WithResourceFieldRef(
+		applycore.ResourceFieldSelector().WithResource("limits.memory").WithDivisor(resource.MustParse("1")))
+	c.WithEnv(
+		applycore.EnvVar().WithName("TMPDIR").WithValue(runDir),
+		applycore.EnvVar().WithName(agentspec.EnvMemoryLimit).WithValueFrom(limit)).
 		WithVolumeMounts(
 			applycore.VolumeMount().WithName(binaryVolume).WithMountPath(binaryDir).WithReadOnly(true),
 			applycore.VolumeMount().WithName(runVolume).WithMountPath(runDir))

@@ -50,6 +50,13 @@ func noResponseYet(v view) (string, string, bool) {
 	return v1alpha1.ReasonWaitingForStrategy, message, true
 }
 
+// engineStarting: the Tau binary has neither worked nor failed since the daemon started.
+func engineStarting(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	return v1alpha1.ReasonEngineStarting, "the daemon is running, and waits for its Tau binary to start",
+		r != nil && r.HasBlock(v1alpha1.ReasonEngineStarting)
+}
+
 // reportUnusable: the report is stale or cannot be decoded.
 func reportUnusable(v view) (string, string, bool) {
 	switch v.o.ReportState.Verdict {

@@ -195,7 +195,8 @@ func (c *Config) setEngine(s *v1alpha1.EngineSpec, m *Machine) {
 	}
 	c.Engine.FileProtocol = t.Protocol == v1alpha1.ProtocolFile
 	c.Engine.KernelOnly = t.Runs == v1alpha1.RunsKernel
-	c.Engine.RequireSandbox = m.Admitted
+	c.Engine.InPod = m.Admitted
+	c.Engine.MemoryLimit = m.MemoryLimit
 	c.Paths.TauBin = cmp.Or(m.TauBin, t.Path)
 	c.Paths.TauRoot = m.TauRoot
 	if m.TauBin == "" {

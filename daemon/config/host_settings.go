@@ -41,6 +41,8 @@ type Machine struct {
 	LedgerDir string
 	// StrategyAddress has no flag. The operator sets it to the HOST:PORT of the strategy's pod.
 	StrategyAddress string
+	// MemoryLimit has no flag. In a pod with a Tau binary it is the container's limit in bytes, and otherwise 0.
+	MemoryLimit int64
 	// SpecsDir holds the user's specs, and Kernel is the file of the user's kernel.
 	SpecsDir, Kernel string
 	// SkipRuleFiles leaves out the rule files in SpecsDir. It is no flag: see Config.BadRules.

@@ -116,8 +116,8 @@ func (s RunStatus) CurrentBlocks() []core.Block {
 		return s.Blocks
 	}
 	all := l.blocks(l.policy.Latest(), new(l.Leadership.Commands()))
-	if err := l.Specs.Unavailable(); err != nil {
-		all = append(all, core.Block{Code: reason.EngineUnavailable, Detail: err.Error()})
+	if block, blocked := l.Specs.Block(); blocked {
+		all = append(all, block)
 	}
 	return all
 }

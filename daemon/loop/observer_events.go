@@ -50,8 +50,10 @@ type RunStatus struct {
 	Blocks []core.Block
 	// StopConfirmed is when the venue last showed an exchange stop as open, or the zero time.
 	StopConfirmed time.Time
-	// EngineFailure is why the Tau binary is not running; nil if it runs, or during its first start.
-	EngineFailure error
+	// EngineFailure is why the Tau binary does not work; nil if it works, or during its first start.
+	// EngineNeverWorked is true until the binary has kept up with a tick of this daemon.
+	EngineFailure     error
+	EngineNeverWorked bool
 	// SourcesUnconfirmed is set while edited price sources have not agreed with the venue. WrongSources
 	// is why they can't be used, or nil.
 	SourcesUnconfirmed bool
@@ -68,6 +70,14 @@ type RunStatus struct {
 // has read a price, it uses the ledger's last price.
 func (s *RunStatus) PnL() (core.PnL, error) {
 	return s.State.PnL(cmp.Or(s.Price.Price, s.State.LastPrice))
+}
+
+// Engine returns a clause that says which engine runs the specs. Call it on the loop's goroutine.
+func (s *RunStatus) Engine() string {
+	if s.loop == nil {
+		return s.Boot.Engine
+	}
+	return s.loop.Specs.Description()
 }
 
 // PausedByRecovery reports whether the pause in force is known to have begun with a lost or restored ledger.
@@ -130,6 +140,7 @@ func (l *Loop) Status() RunStatus {
 		Policy:  l.policy.Status(),
 	}
 	s.EngineFailure = l.Specs.Failure()
+	s.EngineNeverWorked = l.Specs.NeverWorked()
 	s.Strategy = l.proposals.Health()
 	s.SourcesUnconfirmed = l.prices.edited.Unconfirmed
 	s.WrongSources = l.wrongSources()

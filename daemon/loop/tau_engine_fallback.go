@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 // This file holds what the loop does while the Tau binary is starting or has failed. The embedded
@@ -39,8 +38,8 @@ func (l *Loop) engineStarted(obs *core.Observation) error {
 // noteAbsence blocks the tick's buy because the Tau binary is not running. It puts the binary's
 // anomalies ahead of the others, because the report names only the first.
 func (l *Loop) noteAbsence(obs *core.Observation) {
-	cause, anomalies := l.Specs.Absence(l.state.OutlastsOutage(&l.boot.Params))
-	obs.Blocks = append(obs.Blocks, core.Block{Code: reason.EngineUnavailable, Detail: cause})
+	block, anomalies := l.Specs.Absence(l.state.OutlastsOutage(&l.boot.Params))
+	obs.Blocks = append(obs.Blocks, block)
 	obs.Events = slices.Concat(anomalies, obs.Events)
 	obs.Clip()
 }

@@ -61,7 +61,7 @@ func tickUntil(r *agenttest.Agent, what string, done func() bool) {
 	r.T.Helper()
 	var pause time.Duration
 	await(r, what, func() bool {
-		if r.Loop.Specs.Unavailable() != nil {
+		if !available(r) {
 			pause += 10 * time.Millisecond
 			time.Sleep(pause)
 		}
@@ -70,11 +70,17 @@ func tickUntil(r *agenttest.Agent, what string, done func() bool) {
 	})
 }
 
-// absence returns the detail of the last tick's block EngineUnavailable, or "".
-func absence(r *agenttest.Agent) string {
+// available reports whether the binary would run a tick that began now.
+func available(r *agenttest.Agent) bool {
+	_, blocked := r.Loop.Specs.Block()
+	return !blocked
+}
+
+// absence returns the code of the block that the last tick had for lack of the binary, or "".
+func absence(r *agenttest.Agent) reason.Code {
 	for _, b := range r.LastTick().Obs.Blocks {
-		if b.Code == reason.EngineUnavailable {
-			return b.Detail
+		if b.Code == reason.EngineUnavailable || b.Code == reason.EngineStarting {
+			return b.Code
 		}
 	}
 	return ""
@@ -286,7 +292,7 @@ func TestBinaryTakesOverAPositionThatWasCarriedWhileItStartedLong(t *testing.T) 
 	withStartingDouble(r, config.Engine{Type: config.EngineTau}, time.Minute, "TAU_DOUBLE_START", "200ms")
 	r.Start()
 	r.Tick(1)
-	if got := absence(r); got != "the Tau binary is starting" || !r.Report(v1alpha1.PhaseRunning).Healthy {
+	if got := absence(r); got != reason.EngineStarting || !r.Report(v1alpha1.PhaseRunning).Healthy {
 		t.Errorf("want a healthy agent whose binary is starting, got %q", got)
 	}
 	tickUntil(r, "the binary's start", func() bool { return absence(r) == "" })
@@ -313,7 +319,7 @@ func TestStartThatTimedOutIsRetriedFromTheCurrentStateLong(t *testing.T) {
 	tickUntil(r, "a failed start", func() bool { return r.Loop.Specs.Failure() != nil })
 	t.Setenv("TAU_DOUBLE_FAULT", "")
 	r.Tick(3)
-	await(r, "the binary's start", func() bool { return r.Loop.Specs.Unavailable() == nil })
+	await(r, "the binary's start", func() bool { return available(r) })
 	r.Tick(12) // beyond a snapshot
 	r.Crash()
 	r.CheckReplay()
@@ -340,7 +346,7 @@ func TestWithBothAFailedBinarySellsNothingAndBuysNothingLong(t *testing.T) {
 			}
 			report := r.Report(v1alpha1.PhaseRunning)
 			if report.Healthy || report.Anomaly.Code != "EngineUnavailable" ||
-				!strings.Contains(report.Decision, "has failed: kernel") {
+				!strings.Contains(report.Decision, "(kernel") {
 				t.Errorf("want a report that names the binary, got %+v and %q", report.Anomaly, report.Decision)
 			}
 

@@ -133,8 +133,8 @@ func TestStatusBlocksBuysOnlyUntilTheBinaryIsReady(t *testing.T) {
 	r.Start()
 	r.Tick(1)
 	blocked := func() string { return new(r.Report(v1alpha1.PhaseRunning)).Blocked().Code }
-	if got := blocked(); got != "EngineUnavailable" {
-		t.Errorf("want the block EngineUnavailable, got %q", got)
+	if got := blocked(); got != "EngineStarting" {
+		t.Errorf("want the block EngineStarting, got %q", got)
 	}
 	t.Setenv("TAU_DOUBLE_FAULT", "")
 	await(r, "its end, without a tick", func() bool { return blocked() == "" })
@@ -164,7 +164,7 @@ func TestBinaryStaysWithinItsPod(t *testing.T) {
 	for tick := range *soakFlag {
 		r.Tick(1)
 		if r.Loop.Specs.Away() {
-			t.Fatalf("tick %d: want a verdict from the binary, got %v", tick, r.Loop.Specs.Unavailable())
+			t.Fatalf("tick %d: want a verdict from the binary, got %v", tick, r.Loop.Specs.Failure())
 		}
 		if tick%100 == 0 {
 			peak = max(peak, total())

@@ -2,7 +2,7 @@ metadata:
   annotations:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: 276f0d1abf4bc21d4ea6f7bab04e0bf2db1ca8bf85919e68f6480f4f4b4506cc
+    taudaemon.io/template-digest: 11530c2582d78b442f1ba04418c353aa2c8fa0895a859ac879f2abeab126ccd6
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -41,6 +41,11 @@ spec:
       value: 64MiB
     - name: TMPDIR
       value: /run/taud
+    - name: TAUD_MEMORY_LIMIT
+      valueFrom:
+        resourceFieldRef:
+          divisor: "1"
+          resource: limits.memory
     - name: TAUD_CONFIG
       value: /etc/taud/agent.yaml
     - name: TAUD_ADMITTED

@@ -2,15 +2,19 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -144,10 +148,7 @@ func flat(ticks []core.Tick) bool { return len(ticks) > 0 && ticks[len(ticks)-1]
 
 // starting reports whether the binary's first start was still under way at this tick.
 func starting(k core.Tick) bool {
-	return slices.Contains(k.Obs.Blocks, core.Block{
-		Code:   reason.EngineUnavailable,
-		Detail: "the Tau binary is starting",
-	})
+	return slices.Contains(k.Obs.Blocks, core.Block{Code: reason.EngineStarting})
 }
 
 // The binary may take two minutes to start, and no tick has seen that start fail.
@@ -201,6 +202,49 @@ func TestWithBothAKilledOrHungBinaryKeepsThePositionLong(t *testing.T) {
 			a.replays()
 		})
 	}
+}
+
+// The only tick after the kill is that of the command pause.
+func TestBinaryThatIsKilledBetweenHourlyTicksIsBackForTheNextLong(t *testing.T) {
+	tier.Long(t)
+	a := newBinaryAgent(t, "Kernel", 1000, onlyTau)
+	a.run("a position", holding)
+	manifest, err := os.ReadFile(a.path("agent.yaml"))
+	a.must(err)
+	put(t, a.dir, "agent.yaml", regexp.MustCompile(`("?interval"?: ?"?)1000ms`).ReplaceAllString(string(manifest), "${1}1h"))
+	killed := 0
+	ticks, log := a.run("a tick after the kill", func(ticks []core.Tick) bool {
+		if killed == 0 && holding(ticks) && !starting(ticks[len(ticks)-1]) {
+			killed = len(ticks)
+			a.killBinary()
+			a.command("pause")
+		}
+		return killed > 0 && len(ticks) > killed
+	}, "TAU_DOUBLE_START=1s")
+	if last := ticks[len(ticks)-1]; !holding(ticks) || !last.Healthy {
+		t.Errorf("want a healthy tick that keeps the position, got\n%s", log)
+	}
+	a.replays()
+}
+
+// command runs a command of taud for the running agent, and returns its output.
+func (a *binaryAgent) command(args ...string) string {
+	_, out, stderr := exited(a.t, taud(a.t, append(args, "--data-dir", a.path("data"))...))
+	return out + stderr
+}
+
+// killBinary kills the binary's process, and waits until the status has shown its failure and its return.
+func (a *binaryAgent) killBinary() {
+	programs, _ := filepath.Glob("/proc/[0-9]*/exe")
+	for _, link := range programs {
+		if program, _ := os.Readlink(link); program == a.path("tau") {
+			pid, err := strconv.Atoi(filepath.Base(filepath.Dir(link)))
+			a.must(errors.Join(err, syscall.Kill(pid, syscall.SIGKILL)))
+		}
+	}
+	failing := func() bool { return strings.Contains(a.command("status"), "the binary was killed") }
+	waitFor(a.t, "the failure in the status", failing)
+	waitFor(a.t, "the binary's return", func() bool { return !failing() })
 }
 
 func TestBinaryThatAlwaysHangsTrapsNoPositionLong(t *testing.T) {

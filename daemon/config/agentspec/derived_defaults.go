@@ -173,3 +173,7 @@ func text(d time.Duration) v1alpha1.Duration {
 	}
 	return v1alpha1.Duration(short)
 }
+
+// EnvMemoryLimit is the variable that holds the memory limit of the daemon's container, in bytes. Only a
+// pod with a Tau binary has it.
+const EnvMemoryLimit = "TAUD_MEMORY_LIMIT"

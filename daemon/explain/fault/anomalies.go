@@ -100,7 +100,7 @@ var anomalies = map[Code]Row{
 	NoVerdict: {
 		Consequence: quarantined,
 		Cause:       "the Tau specs returned no decision",
-		Remedy:      "look for the Tau binary's error in the daemon's log",
+		Remedy:      "the daemon keeps restarting the Tau binary. If this lasts, correct the cause of its failure",
 	},
 	EngineDisagreement: {
 		Consequence: quarantined,

@@ -126,6 +126,13 @@ var blocks = map[Code]Row{
 		Cause:       "the specs are not proven",
 		Remedy:      "wait for the safety proof of your edited Tau specs, or correct them if it has failed",
 	},
+	reason.EngineStarting: {
+		Consequence: buysNothing,
+		Cause:       "the Tau binary is starting",
+		Remedy:      "buying begins once the binary is ready",
+		Ends:        ByItself,
+		Notify:      Never,
+	},
 	reason.PreflightNotPassed: {
 		Consequence: buysNothing,
 		Cause:       "the account checks have not passed yet",

@@ -258,7 +258,7 @@ var problems = map[Code]Row{
 	reason.EngineUnavailable: {
 		Consequence: buysNothing,
 		Cause:       "the Tau binary does not work",
-		Remedy:      "if this lasts, look for the binary's error in the daemon's log",
+		Remedy:      "the daemon keeps restarting the binary. If this lasts, correct the cause of its failure",
 	},
 	DiskLow: {
 		Consequence: buysNothing,

@@ -40,9 +40,10 @@ type Set struct {
 
 	binary    *binary // binary is nil if the specs run only in the embedded engine.
 	launch    *launch // launch is set while the Tau binary is starting or being restarted.
-	failures  int     // failures counts the Tau binary's failures since its last verdict.
-	slowTicks int     // slowTicks counts the latest ticks for which it took longer than the interval.
-	renewal   *launch // renewal is set while a process that has grown is being replaced.
+	history   *history
+	failed    chan struct{} // failed is the result of Failed.
+	slowTicks int           // slowTicks counts the latest ticks for which it took longer than the interval.
+	renewal   *launch       // renewal is set while a process that has grown is being replaced.
 }
 
 // engines holds an engine for each spec.
@@ -182,7 +183,7 @@ func (s *Set) StartFrom(words core.Words) error {
 		return err
 	}
 	s.launch.abandon()
-	s.launch = newLaunch(s.binary, s.Words())
+	s.launch = newLaunch(s.binary, s.history, s.Words())
 	s.launch.begin(engines{})
 	return nil
 }

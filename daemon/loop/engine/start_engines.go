@@ -40,8 +40,11 @@ func Start(
 	s.binary = newBinary(c, set, runDir)
 	s.binary.embedded = s.engines
 	s.binary.options.Log = log
+	s.history = &history{}
+	s.failed = make(chan struct{}, 1)
+	s.binary.options.OnFailure = func() { signal(s.failed) }
 	log.Info("the Tau binary is starting: the embedded engine runs the specs meanwhile, and buys are denied")
-	s.launch = newLaunch(s.binary, s.Words())
+	s.launch = newLaunch(s.binary, s.history, s.Words())
 	s.launch.begin(engines{})
 	return s, nil
 }
@@ -49,7 +52,7 @@ func Start(
 func options(c *config.Config) process.Options {
 	o := process.Options{
 		Binary: c.Paths.TauBin, Protocol: process.ProtocolSession, StepDeadline: c.Tick.Deadline,
-		StartDeadline: c.Engine.StartDeadline, Guard: c.Engine.RequireSandbox || len(c.Credentials()) > 0,
+		StartDeadline: c.Engine.StartDeadline, InPod: c.Engine.InPod, Guard: c.Engine.InPod || len(c.Credentials()) > 0,
 		Root: c.Paths.TauRoot, BinaryField: c.Engine.BinaryField, RootField: c.Engine.RootField,
 	}
 	if c.Engine.FileProtocol {
@@ -60,11 +63,9 @@ func options(c *config.Config) process.Options {
 
 // binary describes how the specs run in the user's Tau binary. It does not change after Start.
 type binary struct {
-	// both is set if the embedded engine also runs every step, to check the binary's outputs.
-	both       bool
-	kernelOnly bool
-	options    process.Options
-	set        [contract.Count]core.Spec
+	settings config.Engine
+	options  process.Options
+	set      [contract.Count]core.Spec
 	// specsTime is the least time that the binary gets to run one tick's specs.
 	specsTime time.Duration
 	interval  time.Duration // interval is the time between two ticks.
@@ -74,16 +75,18 @@ type binary struct {
 
 func newBinary(c *config.Config, set [contract.Count]core.Spec, runDir string) *binary {
 	b := &binary{
-		both:       c.Engine.Type == config.EngineBoth,
-		kernelOnly: c.Engine.KernelOnly,
-		options:    options(c),
-		set:        set,
-		specsTime:  c.SpecsTime(),
-		interval:   c.Tick.Interval,
+		settings:  c.Engine,
+		options:   options(c),
+		set:       set,
+		specsTime: c.SpecsTime(),
+		interval:  c.Tick.Interval,
 	}
 	b.options.RunDir = runDir
 	return b
 }
+
+// checked reports whether the embedded engine also runs every step, to check the binary's outputs.
+func (b *binary) checked() bool { return b.settings.Type == config.EngineBoth }
 
 // tickTime returns the Tau binary's timeout: three quarters of the tick's remaining time, so that
 // the tick can finish even if the binary hangs. It is at least specsTime, even if the deadline has
@@ -96,6 +99,18 @@ type running struct {
 	shadowed engines
 	// deciding runs later ticks in the same processes. It compares only with engine type Both.
 	deciding engines
+	// version is what the binary printed for --version.
+	version string
+}
+
+// failureOf returns why the first of the engines that has failed can't be used any more, or nil.
+func failureOf(all *engines) error {
+	for _, e := range all {
+		if err := tau.Failure(e); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // compare runs one tick in each spec that has started, and in the embedded engine.
@@ -114,6 +129,9 @@ func (r *running) compare(ctx context.Context, tick *inputs) error {
 // startAll starts every spec from its state in words. If one fails, it stops the others. It returns
 // only the first error: most causes, such as a missing library, are the same for every spec.
 func (b *binary) startAll(ctx context.Context, words core.Words) (r running, err error) {
+	if err := b.checkMemory(); err != nil {
+		return r, err
+	}
 	// Remove files left by a killed daemon. We hold the ledger's lock, so no other daemon is
 	// running.
 	if err := os.RemoveAll(b.options.RunDir); err != nil {
@@ -125,7 +143,7 @@ func (b *binary) startAll(ctx context.Context, words core.Words) (r running, err
 	var errs [contract.Count]error
 	var started task.Group
 	for i := range b.set {
-		started.Go(func() { r.shadowed[i], r.deciding[i], errs[i] = b.start(ctx, i, words[i]) })
+		started.Go(func() { errs[i] = b.start(ctx, i, words[i], &r) })
 	}
 	started.Wait()
 	if err := cmp.Or(errs[:]...); err != nil {
@@ -134,29 +152,35 @@ func (b *binary) startAll(ctx context.Context, words core.Words) (r running, err
 	return r, nil
 }
 
-// start starts spec i from the state words. It returns one engine for catching up, and one for the
-// ticks after that.
-func (b *binary) start(ctx context.Context, i int, words []uint64) (shadowed, deciding tau.Engine, err error) {
+// start starts spec i from the state words, and adds its engines to r.
+func (b *binary) start(ctx context.Context, i int, words []uint64, r *running) error {
 	spec := b.set[i]
 	embedded, err := newEmbedded(spec)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
-	if b.kernelOnly && i != int(contract.Kernel) {
-		return embedded, embedded, embedded.Restore(words)
+	if b.settings.KernelOnly && i != int(contract.Kernel) {
+		r.shadowed[i] = embedded
+		r.deciding[i] = embedded
+		return embedded.Restore(words)
 	}
 	o := b.options
 	o.State = words
 	real, err := process.New(ctx, spec.Name, []byte(spec.Text), o)
 	if err != nil {
-		return nil, nil, err
+		return err
+	}
+	if i == int(contract.Kernel) {
+		r.version = real.Info().Version
 	}
 	both, err := shadow.New(real, embedded)
-	switch {
-	case err != nil:
-		return nil, nil, err
-	case b.both:
-		return both, both, nil
+	if err != nil {
+		return err
 	}
-	return both, real, nil
+	r.shadowed[i] = both
+	r.deciding[i] = real
+	if b.checked() {
+		r.deciding[i] = both
+	}
+	return nil
 }

@@ -47,7 +47,7 @@ func TestTrialFailsForABinaryThatCannotKeepUp(t *testing.T) {
 }
 
 func TestLaterAttemptDoesNotHideADisagreement(t *testing.T) {
-	l := newLaunch(&binary{}, core.Words{})
+	l := newLaunch(&binary{}, &history{}, core.Words{})
 	l.cancel = func() {}
 	l.started = &running{}
 	l.disagreement = errors.New("engines disagree")
@@ -59,5 +59,20 @@ func TestLaterAttemptDoesNotHideADisagreement(t *testing.T) {
 	}
 	if _, ok := l.take(engines{}); !ok {
 		t.Error("the binary did not take over after that")
+	}
+}
+
+func TestBinaryIsNotStartedInAPodThatIsTooSmall(t *testing.T) {
+	for settings, want := range map[config.Engine]string{
+		{}:                       "<nil>",
+		{MemoryLimit: 768 << 20}: "<nil>",
+		{MemoryLimit: 767 << 20}: "needs at least 768Mi of memory, but the pod has only 767Mi",
+		{MemoryLimit: 128 << 20, KernelOnly: true}: "<nil>",
+		{MemoryLimit: 127 << 20, KernelOnly: true}: "needs at least 128Mi",
+	} {
+		b := &binary{settings: settings}
+		if got := fmt.Sprint(b.checkMemory()); !strings.Contains(got, want) {
+			t.Errorf("%+v: want %q, got %s", settings, want, got)
+		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/tau/process"
 )
 
 // A trial ends after trialTicks, or with the first tick after trialTime.
@@ -42,7 +43,6 @@ func Try(ctx context.Context, c *config.Config, set [contract.Count]core.Spec) (
 		return t, err
 	}
 	b := newBinary(c, set, dir)
-	b.both = false // The deciding engine then has the binary's own version.
 	begun := time.Now()
 	started, err := b.startAll(ctx, initial.Words())
 	defer func() { err = errors.Join(err, closeAll(started.deciding), os.RemoveAll(dir)) }()
@@ -50,7 +50,12 @@ func Try(ctx context.Context, c *config.Config, set [contract.Count]core.Spec) (
 		return t, err
 	}
 	t.Start = time.Since(begun).Round(time.Millisecond)
-	t.Version = started.deciding[contract.Kernel].Info().Version
+	t.Version = started.version
+	if b.options.Root != "" && !b.options.InPod { // A pod has just shown that it can read the files.
+		if err := process.CheckPermissions(b.options); err != nil {
+			return t, err
+		}
+	}
 
 	random := rand.New(rand.NewPCG(1, 1))
 	var times []time.Duration
@@ -92,8 +97,8 @@ func (b *binary) keepsUp(t Trial) error {
 	ticks := int64(t.Start / (b.interval - t.Tick))
 	catchUp := time.Duration(ticks) * t.Tick
 	if t.Start+catchUp > b.options.StartDeadline {
-		return fmt.Errorf("it needs %v to start and %v to catch up, but --tau-start-deadline is %v; "+
-			"raise that or tick.interval", t.Start, catchUp, b.options.StartDeadline)
+		return fmt.Errorf("it needs %v to start and %v to catch up, but has only %v; %s, or lengthen tick.interval",
+			t.Start, catchUp, b.options.StartDeadline, b.options.MoreTime())
 	}
 	return nil
 }

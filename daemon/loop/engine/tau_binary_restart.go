@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 	"github.com/taudaemon/taudaemon/daemon/tau/shadow"
 )
@@ -22,7 +22,7 @@ import (
 // Each attempt to start it begins at the specs' current state. The binary then catches up on the
 // ticks that have passed meanwhile, and takes over between two ticks. A failed attempt's state and
 // inputs are dropped, because they may be what made it fail. An attempt that has not caught up by the
-// start deadline has failed.
+// start deadline has failed. A process that dies between two ticks begins the next attempt at once.
 
 // maxSlowTicks is the number of consecutive slow ticks after which Failure reports the binary as
 // too slow.
@@ -32,52 +32,94 @@ const maxSlowTicks = 8
 // its place.
 func (s *Set) Away() bool { return s.launch != nil }
 
-// Failure returns an error if the Tau binary has failed, is too slow for the tick interval, or has
-// a process that can't be replaced. It returns nil if the binary works, is ready to take over, or
-// is still on its first start.
+// Failure returns why the Tau binary does not work: it has failed and is not back yet, keeps failing, is
+// too slow for the tick interval, or has a process that can't be replaced. It returns nil if the binary
+// works, or is still on its first start.
 func (s *Set) Failure() error {
-	if s.slowTicks >= maxSlowTicks {
-		return fmt.Errorf("the Tau binary is slower than tick.interval, %v, so ticks are late", s.binary.interval)
-	}
-	if s.renewal != nil && s.renewal.lastFailure() != nil {
-		return fmt.Errorf("a process of the Tau binary has grown, and its replacement fails: %w",
-			s.renewal.lastFailure())
-	}
-	if !s.Away() || s.launch.ready() {
+	if s.binary == nil {
 		return nil
 	}
-	if err := s.launch.lastFailure(); err != nil {
-		return fmt.Errorf("the Tau binary has failed: %w", err)
+	if s.slowTicks >= maxSlowTicks {
+		return fmt.Errorf("it is slower than tick.interval, %v, so ticks are late", s.binary.interval)
+	}
+	if s.renewal != nil && s.renewal.lastFailure() != nil {
+		return fmt.Errorf("one of its processes has grown, and the replacement fails: %w", s.renewal.lastFailure())
+	}
+	if s.Away() && !s.launch.ready() {
+		return s.launch.lastFailure()
+	}
+	if err := s.history.repeatedFailure(); err != nil {
+		return fmt.Errorf("it is running again, but keeps failing: %w", err)
 	}
 	return nil
 }
 
-// Unavailable returns why a tick that began now would run without the Tau binary, or nil.
-func (s *Set) Unavailable() error {
+// NeverWorked reports whether there is a Tau binary that has yet to keep up with a tick of this daemon.
+// Its failure is then more likely a wrong setting than a crash.
+func (s *Set) NeverWorked() bool { return s.binary != nil && !s.history.hasWorked() }
+
+// Block returns why a tick that began now would run without the Tau binary. blocked is false if the binary
+// would run it, or if there is none.
+func (s *Set) Block() (_ core.Block, blocked bool) {
 	if !s.Away() || s.launch.ready() {
-		return nil
+		return core.Block{}, false
 	}
-	return cmp.Or(s.Failure(), errStarting)
+	return s.block(s.launch.lastFailure()), true
 }
 
-var errStarting = errors.New("the Tau binary is starting")
+// block returns the block of a binary that is away after that failure, which may be nil.
+func (s *Set) block(failure error) core.Block {
+	switch {
+	case failure != nil:
+		return core.Block{Code: reason.EngineUnavailable, Detail: failure.Error()}
+	case s.NeverWorked():
+		return core.Block{Code: reason.EngineStarting}
+	}
+	return core.Block{Code: reason.EngineUnavailable, Detail: "it is being restarted"}
+}
 
-// Absence returns what a tick must record while the Tau binary is unavailable: the cause, and its
+// Absence returns what a tick must record while the Tau binary is unavailable: its block, and its
 // anomalies. A disagreement is returned once. Any other failure is an anomaly only with engine type
 // Tau, where the user trusts only the binary's verdicts, and only if protected is false. protected
 // means that an exchange stop is working.
-func (s *Set) Absence(protected bool) (cause string, anomalies []core.Anomaly) {
+func (s *Set) Absence(protected bool) (_ core.Block, anomalies []core.Anomaly) {
 	if err := s.launch.takeDisagreement(); err != nil {
 		anomalies = append(anomalies, core.Anomaly{Code: core.EngineDisagreement, Detail: err.Error()})
 	}
-	failure := s.Failure()
-	if failure == nil {
-		return errStarting.Error(), anomalies
+	var failure error
+	if !s.launch.ready() {
+		failure = s.launch.lastFailure()
 	}
-	if !s.binary.both && !protected {
+	if failure != nil && !s.binary.checked() && !protected {
 		anomalies = append(anomalies, core.Anomaly{Code: core.NoVerdict, Detail: failure.Error()})
 	}
-	return failure.Error(), anomalies
+	return s.block(failure), anomalies
+}
+
+// Failed returns a channel that delivers a value when a process of the Tau binary may have failed. The
+// caller should then call Revive. The channel is nil without a binary.
+func (s *Set) Failed() <-chan struct{} { return s.failed }
+
+// Revive restarts the Tau binary if one of its processes has failed since the last tick, so that the next
+// tick need not do without it. It never waits.
+func (s *Set) Revive() {
+	if s.Away() {
+		signal(s.launch.changed)
+		return
+	}
+	if err := failureOf(&s.engines); err != nil {
+		_ = s.restart(s.Words(), err, false) // A spec's own state always fits it.
+	} else if s.renewal != nil {
+		signal(s.renewal.changed)
+	}
+}
+
+// signal wakes the reader of a channel with a buffer of one, without waiting.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
 }
 
 // Adopt switches to the Tau binary if it has caught up, and reports whether it did. The caller must
@@ -115,7 +157,7 @@ func (s *Set) consultBinary(
 		}
 		return v
 	}
-	s.failures = 0
+	s.history.noteTick()
 	s.slowTicks++
 	if time.Since(begun) <= s.binary.interval {
 		s.slowTicks = 0
@@ -133,12 +175,10 @@ func (s *Set) restart(words core.Words, failure error, disagreement bool) error 
 	s.engines = s.binary.embedded
 	err := s.restoreAll(words)
 	s.slowTicks = 0
-	s.launch = newLaunch(s.binary, s.Words())
+	s.launch = newLaunch(s.binary, s.history, s.Words())
 	s.launch.after = s.renewal
 	s.renewal = nil
 	if failure != nil {
-		s.failures++
-		s.launch.failures = s.failures
 		s.launch.fail(failure, disagreement)
 	}
 	s.launch.begin(old)
@@ -157,12 +197,12 @@ type launch struct {
 	// meanwhile is the log text that tells the user what happens while attempts fail.
 	meanwhile string
 	// after is a launch that must end before this one starts a process, or nil.
-	after    *launch
-	failures int // failures counts failed starts, for the backoff. After begin, only run uses it.
-	cancel   context.CancelFunc
-	done     chan struct{} // done is closed when the background goroutine has returned.
-	// recorded signals a new tick to a Tau binary that has caught up and is waiting.
-	recorded chan struct{}
+	after   *launch
+	history *history
+	cancel  context.CancelFunc
+	done    chan struct{} // done is closed when the background goroutine has returned.
+	// changed wakes an attempt that has caught up, because a tick has passed or a process may have failed.
+	changed chan struct{}
 
 	mu    sync.Mutex
 	words core.Words // words is the specs' current internal state.
@@ -177,10 +217,10 @@ type launch struct {
 	disagreement error
 }
 
-func newLaunch(b *binary, words core.Words) *launch {
+func newLaunch(b *binary, h *history, words core.Words) *launch {
 	return &launch{
 		start: b.startAll, meanwhile: "the embedded engine runs the specs until it is back, and buys are denied",
-		binary: b, words: words, done: make(chan struct{}), recorded: make(chan struct{}, 1),
+		binary: b, history: h, words: words, done: make(chan struct{}), changed: make(chan struct{}, 1),
 	}
 }
 
@@ -199,9 +239,9 @@ func (l *launch) begin(failed engines) {
 }
 
 func (l *launch) run(ctx context.Context) {
-	for ; ; l.failures++ {
+	for {
 		select {
-		case <-time.After(backoff(l.failures)):
+		case <-time.After(l.history.backoff()):
 		case <-ctx.Done():
 			return
 		}
@@ -211,14 +251,6 @@ func (l *launch) run(ctx context.Context) {
 		}
 		l.fail(err, errors.As(err, new(*shadow.DisagreementError)))
 	}
-}
-
-// backoff returns the delay of an attempt: 50 ms after one failure, doubling up to 30 s.
-func backoff(failures int) time.Duration {
-	if failures == 0 {
-		return 0
-	}
-	return min(50*time.Millisecond<<min(failures-1, 10), 30*time.Second)
 }
 
 // attempt starts the binary from the current state and keeps it up to date, until that fails or ctx
@@ -250,15 +282,19 @@ func (l *launch) attempt(ctx context.Context) error {
 func (l *launch) catchUp(ctx context.Context, started *running, deadline time.Time) error {
 	inTime, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
+	l.history.noteStart(started.version)
 	l.mu.Lock()
 	l.started = started
 	l.mu.Unlock()
 	l.binary.options.Log.Info("the Tau binary is ready: it takes over at the first tick after it has caught up")
 	for {
+		if err := failureOf(&started.shadowed); err != nil {
+			return err
+		}
 		tick, ok := l.oldest()
 		if !ok {
 			select {
-			case <-l.recorded:
+			case <-l.changed:
 				continue
 			case <-ctx.Done():
 				return ctx.Err()
@@ -268,11 +304,14 @@ func (l *launch) catchUp(ctx context.Context, started *running, deadline time.Ti
 			if time.Now().Before(deadline) || errors.As(err, new(*shadow.DisagreementError)) {
 				return err
 			}
-			return fmt.Errorf("it is too slow for tick.interval, %v, and has not caught up within %v",
-				l.binary.interval, l.binary.options.StartDeadline)
+			return fmt.Errorf("it is too slow for tick.interval, %v, and has not caught up within %v; %s",
+				l.binary.interval, l.binary.options.StartDeadline, l.binary.options.MoreTime())
 		}
 		l.mu.Lock()
 		l.backlog = l.backlog[1:]
+		if len(l.backlog) == 0 {
+			l.history.noteTick()
+		}
 		l.mu.Unlock()
 	}
 }
@@ -300,28 +339,30 @@ func (l *launch) record(in *inputs, after core.Words) {
 		tick[i] = slices.Clone(in[i])
 	}
 	l.backlog = append(l.backlog, tick)
-	select {
-	case l.recorded <- struct{}{}:
-	default:
-	}
+	signal(l.changed)
 }
 
 // ready reports whether the started engines have caught up, and no disagreement between the engines
-// still has to be recorded. They then stay ready until the next record or take.
+// still has to be recorded. They then stay ready until the next record or take, or until a process fails.
 func (l *launch) ready() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	return l.caughtUp()
+}
+
+// caughtUp is ready for a caller that holds l.mu.
+func (l *launch) caughtUp() bool {
 	return l.started != nil && len(l.backlog) == 0 && l.disagreement == nil
 }
 
 // take replaces engines in current by the newly started ones, if those are ready, and returns the
 // result. The background goroutine then closes the replaced engines, and ends.
 func (l *launch) take(current engines) (_ engines, ok bool) {
-	if !l.ready() {
-		return current, false
-	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if !l.caughtUp() {
+		return current, false
+	}
 	started := &l.started.deciding
 	for i := range started {
 		if started[i] != nil {
@@ -341,6 +382,7 @@ func (l *launch) lastFailure() error {
 
 func (l *launch) fail(err error, disagreement bool) {
 	l.binary.options.Log.Warn("the Tau binary has failed: "+l.meanwhile, "error", err)
+	l.history.noteFailure(err)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.failure = err

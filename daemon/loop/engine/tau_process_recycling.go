@@ -63,10 +63,10 @@ func (s *Set) beginRenewal(spec int) {
 	b := s.binary
 	old := s.engines[spec].Info()
 	b.options.Log.Info("replacing a process of the Tau binary that has grown", "spec", old.SpecName)
-	s.renewal = newLaunch(b, s.Words())
+	s.renewal = newLaunch(b, &history{}, s.Words())
 	s.renewal.meanwhile = "the process that it should replace keeps running"
 	s.renewal.start = func(ctx context.Context, words core.Words) (r running, err error) {
-		r.shadowed[spec], r.deciding[spec], err = b.start(ctx, spec, words[spec])
+		err = b.start(ctx, spec, words[spec], &r)
 		if err == nil && r.deciding[spec].Info().BinaryDigest != old.BinaryDigest {
 			err = errors.New("its file has changed, and the ledger names the old one; restart the agent")
 		}

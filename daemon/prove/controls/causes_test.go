@@ -536,6 +536,10 @@ var causes = []cause{
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.SpecsNotProven}} },
 	},
 	{
+		name: "starting engine", parts: "blocks", blocks: reason.EngineStarting,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.EngineStarting}} },
+	},
+	{
 		name: "no engine", parts: "blocks", blocks: reason.EngineUnavailable,
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.EngineUnavailable}} },
 	},

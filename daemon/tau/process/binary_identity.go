@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -84,6 +85,9 @@ func (o *Options) openBinary() (*os.File, error) {
 	}
 	defer root.Close()
 	f, _, err := root.open(o.Binary)
+	if errors.Is(err, os.ErrNotExist) {
+		err = fmt.Errorf("%w; set %s to the path that the binary has in its image", err, o.BinaryField)
+	}
 	if err != nil {
 		return nil, o.binaryError(err)
 	}
@@ -142,8 +146,10 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 	version = strings.TrimSpace(version)
 	switch {
 	case ctx.Err() != nil:
-		return "", fmt.Errorf("%s --version: no output within %v: %w; check that this file is Tau, "+
-			"and give it more CPU", path, deadline, ctx.Err())
+		return "", fmt.Errorf("%s --version: no output within %v: %w; check that this file is Tau, and %s",
+			path, deadline, ctx.Err(), o.MoreTime())
+	case wasKilled(cmd.ProcessState):
+		return "", errors.New(o.killed())
 	case err != nil && version == "":
 		return "", o.startError(err, stderr.String())
 	case version == "":

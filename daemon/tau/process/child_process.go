@@ -36,7 +36,11 @@ type child struct {
 var errStopped = errors.New("the process was stopped")
 
 // deathError is the cause of a process that exited unexpectedly.
-type deathError struct{ text string }
+type deathError struct {
+	text string
+	// exited is true if the process ended by itself, and not by a signal.
+	exited bool
+}
 
 func (e *deathError) Error() string { return e.text }
 
@@ -100,7 +104,7 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 		c.awaitEnd(cmd.Process.Pid)
 		err = cmd.Wait()
 		c.out.finish()
-		c.fail(&deathError{fmt.Sprintf("the binary died: %s%s", ending(cmd, err), c.out.tail())})
+		c.fail(o.death(cmd.ProcessState, err, c.out.tail()))
 		close(c.done)
 	})
 	if err := <-started; err != nil {
@@ -167,14 +171,6 @@ func (c *child) feed(commands string, keepOpen bool) {
 	if !keepOpen {
 		_ = c.stdin.Close() // it may be closed already, and is unbuffered
 	}
-}
-
-// ending describes how the process exited. Even exit code 0 is unexpected.
-func ending(cmd *exec.Cmd, err error) string {
-	if cmd.ProcessState == nil {
-		return err.Error()
-	}
-	return cmd.ProcessState.String()
 }
 
 // fail records why the process is unusable, and wakes the waiting caller.

@@ -41,8 +41,12 @@ type Options struct {
 	// but at least 5 s.
 	StartDeadline time.Duration
 	Guard         bool         // refuse to run the binary where the kernel cannot confine it
+	InPod         bool         // errors advise the fields of a manifest, and not the flags of taud
 	Log           *slog.Logger // nil for none
 	State         []uint64     // the snapshot to start from; the spec's initial state by default
+	// OnFailure, if set, is called when the process of a Session has failed or was stopped, also between
+	// two steps. It runs on any goroutine, and must neither wait nor use the Session.
+	OnFailure func()
 }
 
 func (o Options) withDefaults() (Options, error) {

@@ -3,9 +3,11 @@ package process
 import (
 	"errors"
 	"fmt"
+	"os"
 	"runtime"
 	"slices"
 	"strings"
+	"syscall"
 )
 
 const libraryMissing = "a shared library is missing"
@@ -47,14 +49,52 @@ func diagnose(printed string) string {
 // errAlive marks the error of a process that has missed a deadline, and has not failed otherwise.
 var errAlive = errors.New("the process is alive")
 
+// death describes how a process has ended. Even exit code 0 is unexpected. state is nil if waiting for the
+// process failed with err. printed is the result of outputTail.tail.
+func (o *Options) death(state *os.ProcessState, err error, printed string) *deathError {
+	switch {
+	case state == nil:
+		return &deathError{text: "the binary died: " + err.Error() + printed}
+	case wasKilled(state):
+		return &deathError{text: o.killed()}
+	}
+	return &deathError{text: "the binary died: " + state.String() + printed, exited: state.Exited()}
+}
+
+// wasKilled reports whether a process has ended by SIGKILL. state may be nil.
+func wasKilled(state *os.ProcessState) bool {
+	if state == nil {
+		return false
+	}
+	status, ok := state.Sys().(syscall.WaitStatus)
+	return ok && status.Signaled() && status.Signal() == syscall.SIGKILL
+}
+
+// killed describes a SIGKILL that we have not sent. That is how Linux enforces a memory limit.
+func (o *Options) killed() string {
+	const text = "the binary was killed, which usually means that it ran out of memory; "
+	if o.InPod {
+		return text + "raise spec.pod.resources.limits.memory"
+	}
+	return text + "give taud more memory"
+}
+
+// MoreTime returns a clause with the remedy for a binary that starts too slowly.
+func (o *Options) MoreTime() string {
+	if o.InPod {
+		return "give it more CPU in spec.pod.resources"
+	}
+	return "give it more CPU, or raise --tau-start-deadline"
+}
+
 // beforeFirstRow adds a remedy to the error of a process that wrote no first row. An older Tau exits
 // without a word, for an option that it does not know.
 func (o *Options) beforeFirstRow(err error) error {
 	if errors.Is(err, errAlive) { // The remedy comes first, because a status cuts a long message.
-		return fmt.Errorf("the binary needs more than %v to start; give it more CPU, raise --tau-start-deadline, "+
-			"or in a spec with a look-back write &, | and ' in place of <-> and ? : (%w)", o.StartDeadline, err)
+		return fmt.Errorf("the binary needs more than %v to start; %s. If you have edited a spec with a "+
+			"look-back, write &, | and ' there in place of <-> and ? : (%w)", o.StartDeadline, o.MoreTime(), err)
 	}
-	if errors.As(err, new(*deathError)) {
+	if death, died := errors.AsType[*deathError](err); died && death.exited {
 		return fmt.Errorf("%w; taud needs a Tau from April 2026 or later", err)
 	}
 	return err

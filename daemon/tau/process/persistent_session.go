@@ -70,6 +70,14 @@ func (s *Session) Step(ctx context.Context, in, out []uint64) error {
 // Growth implements tau.Growing.
 func (s *Session) Growth() int64 { return s.memory.latest - s.memory.first }
 
+// Failure implements tau.Fallible.
+func (s *Session) Failure() error {
+	if err := s.link.err(); err != nil {
+		return fmt.Errorf("%s: %w", s.info.SpecName, err)
+	}
+	return nil
+}
+
 // ask runs one tick in the running process.
 func (s *Session) ask(ctx context.Context, in []uint64) error {
 	l := s.link
@@ -100,6 +108,9 @@ func explain(l *link, err error, deadline time.Time) error {
 		return nil
 	}
 	if cause := l.err(); cause != nil && errors.Is(err, os.ErrDeadlineExceeded) {
+		if errors.As(cause, new(*deathError)) { // Which output was awaited says nothing about a death.
+			return cause
+		}
 		return fmt.Errorf("%w (%w)", cause, err)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
@@ -158,7 +169,12 @@ func (e *engine) start(ctx context.Context, r *rendering) (*link, error) {
 		l.closePipes()
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
-	l.child, err = spawn(&e.Options, r.args(), dir, commands, true, l.interrupt)
+	l.child, err = spawn(&e.Options, r.args(), dir, commands, true, func() {
+		l.interrupt()
+		if e.OnFailure != nil {
+			e.OnFailure()
+		}
+	})
 	if err != nil {
 		l.closePipes()
 		return nil, errors.Join(err, os.RemoveAll(dir))

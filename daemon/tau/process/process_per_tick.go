@@ -78,12 +78,12 @@ func (f *File) run(ctx context.Context, in []uint64, deadline time.Time) (row []
 	if err := writeInputs(dir, r, in); err != nil {
 		return nil, err
 	}
-	remark, err := f.runToEnd(ctx, r, dir, deadline)
+	death, err := f.runToEnd(ctx, r, dir, deadline)
 	if err != nil {
 		return nil, err
 	}
 	if row, err = f.readOutputs(dir, r, in); err != nil {
-		return nil, fmt.Errorf("%w (%w)", err, &deathError{remark})
+		return nil, fmt.Errorf("%w (%w)", err, death)
 	}
 	return row, nil
 }
@@ -104,23 +104,22 @@ func writeInputs(dir string, r *rendering, in []uint64) error {
 }
 
 // runToEnd waits for the process to exit, which it does at the end of its inputs. Only the outputs
-// show whether the tick worked. remark describes the exit, for the error if they are invalid.
-func (f *File) runToEnd(ctx context.Context, r *rendering, dir string, deadline time.Time) (remark string, err error) {
+// show whether the tick worked. death describes the exit, for the error if they are invalid.
+func (f *File) runToEnd(ctx context.Context, r *rendering, dir string, deadline time.Time) (death, err error) {
 	commands := ""
 	if r.words {
 		commands = r.commands()
 	}
 	c, err := spawn(&f.Options, r.args(), dir, commands, false, nil)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	timer := time.NewTimer(time.Until(deadline))
 	defer timer.Stop()
-	var death *deathError
 	select {
 	case <-c.failed:
-		if err = c.err(); errors.As(err, &death) {
-			remark = death.text
+		if err = c.err(); errors.As(err, new(*deathError)) {
+			death = err
 			err = nil
 		}
 	case <-timer.C:
@@ -129,7 +128,7 @@ func (f *File) runToEnd(ctx context.Context, r *rendering, dir string, deadline 
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
-	return remark, errors.Join(err, c.halt())
+	return death, errors.Join(err, c.halt())
 }
 
 // readOutputs reads the initial rows and the row of this tick from every output. It returns the

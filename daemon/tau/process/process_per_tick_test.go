@@ -37,7 +37,7 @@ var fileTraps = map[double.Fault]string{
 	double.ErrorText: "a syntax error in a value",
 	double.Exit: "output ostate: expected 2 rows, 1 initial ones and the tick's, found 1 (the binary died: " +
 		"exit status 0",
-	double.Die:          "expected 2 rows, 1 initial ones and the tick's, found 1 (the binary died: signal: killed",
+	double.Die:          "expected 2 rows, 1 initial ones and the tick's, found 1 (the binary was killed",
 	double.Hang:         "the process did not exit by",
 	double.HalfHang:     "the process did not exit by",
 	double.Late:         "the process did not exit by",
@@ -147,4 +147,29 @@ func TestRelativePathsAreRelativeToTheDaemonsFolder(t *testing.T) {
 	o.Root = "."
 	o.Binary = "/" + name
 	start(t, specs.EntryAdapter, src, o)
+}
+
+func TestAdviceForAFailedStartFitsItsCauseAndItsPlace(t *testing.T) {
+	for _, c := range []struct {
+		fault     double.Fault
+		inPod     bool
+		want, not string
+	}{
+		{double.Killed, true, "ran out of memory; raise spec.pod.resources.limits.memory", "April"},
+		{double.Killed, false, "ran out of memory; give taud more memory", "April"},
+		{double.NeverStart, true, "more CPU in spec.pod.resources", "--"},
+		{double.NeverStart, false, "raise --tau-start-deadline", "spec.pod"},
+	} {
+		for _, protocol := range []Protocol{ProtocolFile, ProtocolSession} {
+			o := useDouble(t, protocol, "TAU_DOUBLE_FAULT="+string(c.fault))
+			o.InPod = c.inPod
+			if c.fault == double.NeverStart {
+				o.StartDeadline = 300 * time.Millisecond
+			}
+			_, err := New(t.Context(), specs.KernelV35, spec(t, specs.KernelV35), o)
+			if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), c.not) {
+				t.Errorf("%s, %+v: found %v", protocol, c, err)
+			}
+		}
+	}
 }

@@ -116,6 +116,9 @@ func (e *Engine) compare(out []uint64) error {
 	return found
 }
 
+// Failure implements tau.Fallible.
+func (e *Engine) Failure() error { return tau.Failure(e.real) }
+
 // Growth implements tau.Growing.
 func (e *Engine) Growth() int64 { return tau.Growth(e.real) }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
 )
@@ -283,11 +284,7 @@ func specLines(s *agent.Setup) [][2]string {
 		}
 	}
 	digest := core.DigestOfSpecs(core.SpecDigests(s.Texts))
-	lines = append(lines, fmt.Sprintf("they run in the %s engine, and their checksum (digest) is %s",
-		s.Config.Engine.Type, digest))
-	if s.Config.Engine.Type != config.EngineEmbedded && s.Config.Engine.KernelOnly {
-		lines = append(lines, "the Tau binary runs only the kernel")
-	}
+	lines = append(lines, "their checksum (digest) is "+digest, engine.Describe(&s.Config.Engine, "the Tau binary"))
 	if len(s.Config.Params.OwnerRules) > 0 {
 		lines = append(lines,
 			"your risk rules always run in the embedded engine; taud replay --tau-bin checks them in Tau")

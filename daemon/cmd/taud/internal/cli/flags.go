@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -100,6 +101,7 @@ func (a *AgentFlags) AddTo(c *cobra.Command, more ...flagGroup) {
 		if a.Machine.Admitted { // these have no flags, because only a pod needs them
 			a.Machine.LedgerDir = os.Getenv(agentspec.EnvLedgerDir)
 			a.Machine.StrategyAddress = os.Getenv(agentspec.EnvStrategyAddress)
+			a.Machine.MemoryLimit, _ = strconv.ParseInt(os.Getenv(agentspec.EnvMemoryLimit), 10, 64) // 0 if it is unset
 		}
 		return err
 	}
