@@ -1,15 +1,11 @@
-# For a cluster without image volumes, such as Kubernetes 1.34. The Job copies the Tau binary with its loader and
-# libraries from your image into the claim "tau". Name your image below, and then run:
-#   kubectl apply -f claim.yaml
-#   kubectl wait job copy-tau --for condition=Complete --timeout 5m
-#   kubectl apply -f from-claim.yaml
-# The image needs sh and cp.
+# For a cluster without image volumes, such as Kubernetes 1.34. The Job copies the files of your Tau image into the
+# claim "tau". The image needs sh and cp. docs/reference/own-specs.md has the steps, also those of an upgrade.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: tau}
 spec:
   accessModes: [ReadWriteOnce]   # agents on several nodes need ReadWriteMany
-  resources: {requests: {storage: 2Gi}}
+  resources: {requests: {storage: 2Gi}}   # at least the size of the unpacked image
 ---
 apiVersion: batch/v1
 kind: Job
@@ -22,16 +18,46 @@ spec:
       restartPolicy: Never
       automountServiceAccountToken: false
       securityContext: {runAsNonRoot: true, runAsUser: 65532, fsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
+      # A claim may be tied to a node or a zone. For an upgrade, it must be the one in which the agent runs.
+      affinity:
+        podAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - weight: 100
+            podAffinityTerm:
+              topologyKey: kubernetes.io/hostname
+              labelSelector: {matchLabels: {taudaemon.io/name: from-claim}}   # your agent's name
       containers:
       - name: copy
-        image: registry.example/tau:695728b9
+        image: &image registry.example/tau:695728b9   # your image
+        env:
+        - {name: TAU, value: /usr/bin/tau}   # the agent's spec.engine.tau.path
+        - {name: IMAGE, value: *image}
+        - {name: LC_ALL, value: C}
         command: [sh, -ec]
         args:
-        - for path in /usr /lib /lib64 /etc/ld.so.conf*; do [ ! -e $path ] || cp -RPf --parents $path /tau; done
+        - |
+          # A filled claim is never written again, because an agent may be running its files.
+          if [ -s /claim/.filled-from ]; then
+            read -r old </claim/.filled-from
+            echo "The claim holds $old, and stays as it is. To upgrade Tau, fill a claim with a new name."
+            [ "$old" = "$IMAGE" ]
+            exit
+          fi
+          [ -r "$TAU" ] || { echo "The image has no $TAU that every user may read. Correct TAU or the image."; exit 1; }
+          # Files that only their owner may read are left out. Any other error ends the Job.
+          for path in /*; do
+            case $path in /claim | /dev | /proc | /run | /sys) continue ;; esac
+            cp -RP --remove-destination "$path" /claim || [ $? = 1 ] || echo "cp was killed, or is missing."
+          done 2>&1 | while read -r error; do
+            case $error in *"Permission denied") ;; *) echo "$error"; exit 1 ;; esac
+          done
+          [ -L "/claim$TAU" ] || [ -e "/claim$TAU" ] || { echo "$TAU could not be copied into the claim."; exit 1; }
+          echo "$IMAGE" >/claim/.filled-from
+          echo "The claim now holds $IMAGE."
         securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
         resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 256Mi}}
         # These probes never run. Common admission policies demand them.
         readinessProbe: {tcpSocket: {port: 1}, initialDelaySeconds: 86400}
         livenessProbe: {tcpSocket: {port: 2}, initialDelaySeconds: 86400}
-        volumeMounts: [{name: tau, mountPath: /tau}]
+        volumeMounts: [{name: tau, mountPath: /claim}]
       volumes: [{name: tau, persistentVolumeClaim: {claimName: tau}}]

@@ -14,8 +14,9 @@ build_images() {
 build_feed() { hack/image/build bin/pricefeed.tar localhost/pricefeed:dev hack/test/e2e/feed=/pricefeed; }
 
 # build_double makes bin/faketau.tar, the image of a stand-in for the Tau binary, and the same
-# files in bin/faketau-root. The real binary may not be shipped. Like it, the stand-in starts slowly
-# and needs a loader, libc and a library in /usr/lib/tau. Building it needs gcc.
+# files in bin/faketau-root. bin/faketau-next.tar has another build. The real binary may not be shipped.
+# Like it, the stand-in starts slowly, and needs a loader, libc and a library in /usr/lib/tau.
+# Building it needs gcc.
 build_double() {
   local source=hack/test/harness/faketau tree=bin/faketau-root file files=()
   rm -rf $tree
@@ -28,6 +29,8 @@ build_double() {
   chmod -R a+rX $tree
   while read -r file; do files+=("$tree/$file=/$file"); done < <(find $tree -type f -printf '%P\n' | sort)
   hack/image/build bin/faketau.tar registry.example/tau:695728b9 "${files[@]}"
+  gcc -O1 -o bin/faketau-next $source/image/launcher.c -L$tree/usr/lib/tau -lfaketau -Wl,-rpath,/usr/lib/tau
+  hack/image/build bin/faketau-next.tar registry.example/tau:next "${files[@]/#$tree\/usr\/bin\/tau=/bin/faketau-next=}"
 }
 
 # install_operator installs the operator without Helm.

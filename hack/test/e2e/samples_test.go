@@ -300,19 +300,14 @@ func restoreALedger(s story, _ *internet) {
 	})
 }
 
-// tauBinary runs the stand-in for the Tau binary, from its image and from a claim with its files.
+// tauBinary runs the stand-in for the Tau binary from its image. The test of docs/reference/own-specs.md
+// runs it from the claim.
 func tauBinary(s story, _ *internet) {
-	s.run("kubectl apply -f claim.yaml")
-	s.run("kubectl wait job copy-tau --for condition=Complete --timeout 5m")
-	s.run("kubectl apply -f from-image.yaml -f from-claim.yaml")
+	s.run("kubectl apply -f from-image.yaml")
 	s.eventually("both engines running", func(td v1alpha1.TauDaemon) bool {
-		return isRunning(td) && td.Status.Daemon != nil &&
-			strings.HasPrefix(lastReport(s.T, td).Engine, "tau+embedded "+double.Version)
+		return isRunning(td) && strings.HasPrefix(lastReport(s.T, td).Engine, "Tau "+double.Version)
 	})
-	if out := s.run("../../../bin/kubectl-tau status from-claim --details"); !strings.Contains(out, double.Version) {
-		s.Errorf("expected the status to name the engine %s, found:\n%s", double.Version, out)
-	}
-	s.run("kubectl delete -f from-image.yaml -f from-claim.yaml --timeout=60s") // they request a whole CPU
+	s.run("kubectl delete -f from-image.yaml --timeout=60s") // It requests half a CPU.
 }
 
 // claim creates the story's one PersistentVolumeClaim, and returns its folder on this machine.

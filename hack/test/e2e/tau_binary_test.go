@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -40,7 +41,8 @@ func TestBinarysDoubleInAnImageVolume(t *testing.T) {
 	eventually(t, "binary", 60*time.Second, "a sale", func(v1alpha1.TauDaemon) bool { return sales(t, "binary") > 0 })
 	td := agent(t, "binary")
 	engine := lastReport(t, td).Engine
-	if want := "tau+embedded " + double.Version; !strings.HasPrefix(engine, want) || !isReady(td) {
+	want := "Tau " + double.Version + " runs all nine specs, and the embedded engine checks them"
+	if engine != want || !isReady(td) {
 		t.Fatalf("expected engine %q and Ready, found %q %+v",
 			want, engine, condition(td, v1alpha1.ConditionReady))
 	}
@@ -63,7 +65,7 @@ func TestBinarysDoubleInAnImageVolume(t *testing.T) {
 		t.Fatalf("expected binary %s in the boot record, found %s", want, boot.Binary)
 	}
 	p := pod(t, "binary")
-	if n := processes(t, string(p.UID)); n != 9 {
+	if n := len(processes(t, string(p.UID))); n != 9 {
 		t.Fatalf("expected a process of the binary for each of nine specs, found %d", n)
 	}
 	if memory := p.Spec.Containers[0].Resources.Limits.Memory().String(); memory != "1568Mi" {
@@ -139,8 +141,8 @@ func sales(t *testing.T, name string) (n int) {
 	return n
 }
 
-// processes counts the processes of the binary in a pod. It finds them by environment and name.
-func processes(t *testing.T, podUID string) (n int) {
+// processes returns the IDs of the processes of the binary in a pod. It finds them by environment and name.
+func processes(t *testing.T, podUID string) (pids []int) {
 	t.Helper()
 	files, err := filepath.Glob("/proc/[0-9]*/environ")
 	if err != nil {
@@ -153,8 +155,9 @@ func processes(t *testing.T, podUID string) (n int) {
 		}
 		if name, err := os.ReadFile(filepath.Join(filepath.Dir(f), "comm")); err == nil &&
 			strings.TrimSpace(string(name)) == "tau" {
-			n++
+			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(f))) // The pattern begins with a digit.
+			pids = append(pids, pid)
 		}
 	}
-	return n
+	return pids
 }
