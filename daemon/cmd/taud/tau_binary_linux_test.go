@@ -211,7 +211,8 @@ func TestBinaryThatIsKilledBetweenHourlyTicksIsBackForTheNextLong(t *testing.T) 
 	a.run("a position", holding)
 	manifest, err := os.ReadFile(a.path("agent.yaml"))
 	a.must(err)
-	put(t, a.dir, "agent.yaml", regexp.MustCompile(`("?interval"?: ?"?)1000ms`).ReplaceAllString(string(manifest), "${1}1h"))
+	hourly := regexp.MustCompile(`(interval\W+)1000ms`).ReplaceAllString(string(manifest), "${1}1h")
+	put(t, a.dir, "agent.yaml", hourly)
 	killed := 0
 	ticks, log := a.run("a tick after the kill", func(ticks []core.Tick) bool {
 		if killed == 0 && holding(ticks) && !starting(ticks[len(ticks)-1]) {

@@ -49,10 +49,11 @@ func TestHistoryBacksOffUntilTheBinaryHasRunForAMinute(t *testing.T) {
 
 func TestDescriptionNamesWhatEachEngineRuns(t *testing.T) {
 	for settings, want := range map[config.Engine]string{
-		{Type: config.EngineEmbedded}:              "the embedded engine runs all nine specs",
-		{Type: config.EngineTau}:                   "Tau 0.7 runs all nine specs",
-		{Type: config.EngineBoth}:                  "Tau 0.7 runs all nine specs, and the embedded engine checks them",
-		{Type: config.EngineTau, KernelOnly: true}: "Tau 0.7 runs the kernel, and the embedded engine runs the other specs",
+		{Type: config.EngineEmbedded}: "the embedded engine runs all nine specs",
+		{Type: config.EngineTau}:      "Tau 0.7 runs all nine specs",
+		{Type: config.EngineBoth}:     "Tau 0.7 runs all nine specs, and the embedded engine checks them",
+		{Type: config.EngineTau, KernelOnly: true}: "Tau 0.7 runs the kernel, and the embedded engine runs " +
+			"the other specs",
 		{Type: config.EngineBoth, KernelOnly: true}: "Tau 0.7 runs the kernel, and the embedded engine checks it " +
 			"and runs the other specs",
 	} {
