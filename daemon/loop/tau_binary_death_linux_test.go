@@ -79,3 +79,29 @@ func TestAgentIsPendingUntilItsBinaryHasWorked(t *testing.T) {
 	}
 	r.Crash()
 }
+
+// No tick follows the first one, as with daily ticks.
+func TestBinaryThatStartsButRunsNoTickNeverLooksReady(t *testing.T) {
+	r := longAgent(t)
+	withStartingDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, time.Minute,
+		"TAU_DOUBLE_FAULT", string(double.Die)+"@0", "TAU_DOUBLE_START", "300ms")
+	r.Start()
+	r.Tick(1)
+	await(r, "a failed start", func() bool { return r.Loop.Specs.Failure() != nil })
+	failures := 0
+	await(r, "two more attempts", func() bool {
+		if p := engineProblem(r); p == nil || !p.NeedsFix || available(r) {
+			t.Fatalf("want a lasting problem that needs a fix, got %+v", p)
+		}
+		select {
+		case <-r.Loop.Specs.Failed():
+			failures++
+		default:
+		}
+		return failures > 5 // An attempt signals at most twice.
+	})
+	t.Setenv("TAU_DOUBLE_FAULT", "")
+	await(r, "the binary's start", func() bool { return available(r) })
+	r.Tick(12) // beyond a snapshot
+	wantOnlyTheBuy(r)
+}

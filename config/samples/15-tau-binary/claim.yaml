@@ -11,7 +11,7 @@ apiVersion: batch/v1
 kind: Job
 metadata: {name: copy-tau}
 spec:
-  backoffLimit: 2
+  backoffLimit: 0
   template:
     metadata: {labels: {app.kubernetes.io/name: copy-tau}}
     spec:
@@ -36,20 +36,24 @@ spec:
         command: [sh, -ec]
         args:
         - |
-          # A filled claim is never written again, because an agent may be running its files.
+          # Only an empty claim is filled, because an agent may be running the files of any other.
           if [ -s /claim/.filled-from ]; then
             read -r old </claim/.filled-from
             echo "The claim holds $old, and stays as it is. To upgrade Tau, fill a claim with a new name."
             [ "$old" = "$IMAGE" ]
             exit
           fi
+          for path in /claim/*; do
+            [ "$path" = /claim/lost+found ] || [ ! -e "$path" ] ||
+              { echo "The claim is not empty. Fill a claim with a new name, or delete this one if no agent uses it."; exit 1; }
+          done
           [ -r "$TAU" ] || { echo "The image has no $TAU that every user may read. Correct TAU or the image."; exit 1; }
-          # Files that only their owner may read are left out. Any other error ends the Job.
+          # Device files, and files that only their owner may read, are left out. Any other error ends the Job.
           for path in /*; do
             case $path in /claim | /dev | /proc | /run | /sys) continue ;; esac
-            cp -RP --remove-destination "$path" /claim || [ $? = 1 ] || echo "cp was killed, or is missing."
+            cp -RP "$path" /claim || [ $? = 1 ] || echo "cp was killed, or is missing."
           done 2>&1 | while read -r error; do
-            case $error in *"Permission denied") ;; *) echo "$error"; exit 1 ;; esac
+            case $error in *"Permission denied" | *"Operation not permitted") ;; *) echo "$error"; exit 1 ;; esac
           done
           [ -L "/claim$TAU" ] || [ -e "/claim$TAU" ] || { echo "$TAU could not be copied into the claim."; exit 1; }
           echo "$IMAGE" >/claim/.filled-from

@@ -368,7 +368,7 @@ func TestBinaryMissingFromItsImageIsReportedByTheResourcesFieldsLong(t *testing.
 	a := newBinaryAgent(t, "All", 1000, onlyTau)
 	a.flags = []string{"--admitted", "--config", a.path("agent.yaml"), "--tau-root", a.dir}
 	ticks, _ := a.run("two ticks", atLeast(2))
-	want := "spec.engine.tau.path: /bin/sh in spec.engine.tau.image: no such file"
+	want := "the Tau image has no file /bin/sh; set spec.engine.tau.path"
 	if !anomalous(ticks[1], want) {
 		t.Errorf("want %q, got %+v", want, ticks[1].Anomalies)
 	}

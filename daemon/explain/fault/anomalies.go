@@ -100,7 +100,7 @@ var anomalies = map[Code]Row{
 	NoVerdict: {
 		Consequence: quarantined,
 		Cause:       "the Tau specs returned no decision",
-		Remedy:      "the daemon keeps restarting the Tau binary. If this lasts, correct the cause of its failure",
+		Remedy:      "if this lasts, correct the cause of that failure. The daemon keeps trying to start the Tau binary",
 	},
 	EngineDisagreement: {
 		Consequence: quarantined,

@@ -256,9 +256,9 @@ var problems = map[Code]Row{
 		Explains:    []Code{reason.ReduceOnly},
 	},
 	reason.EngineUnavailable: {
-		Consequence: buysNothing,
+		Consequence: Consequence{Clause: "the agent misses buys"}, // A binary that keeps failing runs at times.
 		Cause:       "the Tau binary does not work",
-		Remedy:      "the daemon keeps restarting the binary. If this lasts, correct the cause of its failure",
+		Remedy:      "if this lasts, correct the cause of that failure. The daemon keeps trying to start the binary",
 	},
 	DiskLow: {
 		Consequence: buysNothing,

@@ -23,6 +23,9 @@ import (
 // ticks that have passed meanwhile, and takes over between two ticks. A failed attempt's state and
 // inputs are dropped, because they may be what made it fail. An attempt that has not caught up by the
 // start deadline has failed. A process that dies between two ticks begins the next attempt at once.
+//
+// Until the binary has worked once, each attempt begins before the last tick instead, and must run that
+// tick. With daily ticks, a binary that starts but can't run a tick would otherwise look ready for a day.
 
 // maxSlowTicks is the number of consecutive slow ticks after which Failure reports the binary as
 // too slow.
@@ -49,7 +52,7 @@ func (s *Set) Failure() error {
 		return s.launch.lastFailure()
 	}
 	if err := s.history.repeatedFailure(); err != nil {
-		return fmt.Errorf("it is running again, but keeps failing: %w", err)
+		return fmt.Errorf("it keeps failing soon after each start: %w", err)
 	}
 	return nil
 }
@@ -206,6 +209,9 @@ type launch struct {
 
 	mu    sync.Mutex
 	words core.Words // words is the specs' current internal state.
+	// last has the inputs of the latest tick or is nil, and beforeLast is the state before that tick.
+	last       *inputs
+	beforeLast core.Words
 	// backlog holds the ticks that the starting Tau binary must still catch up on.
 	backlog []inputs
 	// attempting is false between two attempts.
@@ -250,6 +256,7 @@ func (l *launch) run(ctx context.Context) {
 			return
 		}
 		l.fail(err, errors.As(err, new(*shadow.DisagreementError)))
+		l.binary.options.OnFailure() // The status then shows the failure at once.
 	}
 }
 
@@ -258,6 +265,10 @@ func (l *launch) run(ctx context.Context) {
 func (l *launch) attempt(ctx context.Context) error {
 	l.mu.Lock()
 	words := l.words
+	if l.last != nil && !l.history.hasWorked() {
+		words = l.beforeLast
+		l.backlog = []inputs{*l.last}
+	}
 	l.attempting = true
 	l.mu.Unlock()
 
@@ -330,16 +341,17 @@ func (l *launch) oldest() (tick inputs, ok bool) {
 func (l *launch) record(in *inputs, after core.Words) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.words = after
-	if !l.attempting {
-		return
-	}
 	var tick inputs
 	for i := range in {
 		tick[i] = slices.Clone(in[i])
 	}
-	l.backlog = append(l.backlog, tick)
-	signal(l.changed)
+	l.last = &tick
+	l.beforeLast = l.words
+	l.words = after
+	if l.attempting {
+		l.backlog = append(l.backlog, tick)
+		signal(l.changed)
+	}
 }
 
 // ready reports whether the started engines have caught up, and no disagreement between the engines

@@ -68,8 +68,8 @@ func (p *parser) atFormula() bool {
 
 // These show that a text without declarations is a spec, and not a key, which could begin with "r/".
 var (
-	// formulaStart matches what follows the command "run": a parenthesis, or a stream at some time.
-	formulaStart = regexp.MustCompile(`^(\s+\(|[\s(]+\w+\[\w+\])`)
+	// formulaStart matches what follows the command "run": a parenthesis, a negation, or a stream at some time.
+	formulaStart = regexp.MustCompile(`^(\s+[(!]|[\s(]+\w+\[[\w -]+\])`)
 	// timeIndex matches what follows the bracket after a stream's name.
 	timeIndex = regexp.MustCompile(`^[tn0-9]\]`)
 )

@@ -86,7 +86,8 @@ func (o *Options) openBinary() (*os.File, error) {
 	defer root.Close()
 	f, _, err := root.open(o.Binary)
 	if errors.Is(err, os.ErrNotExist) {
-		err = fmt.Errorf("%w; set %s to the path that the binary has in its image", err, o.BinaryField)
+		return nil, fmt.Errorf("the Tau image has no file %s; set %s to the path that the binary has there",
+			o.Binary, o.BinaryField)
 	}
 	if err != nil {
 		return nil, o.binaryError(err)

@@ -103,7 +103,7 @@ func New(ctx context.Context, name string, src []byte, o Options) (tau.Engine, e
 	}
 	e, err := newEngine(ctx, name, src, o)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+		return nil, err // A finding names its spec, and an error of the binary concerns every spec.
 	}
 	if len(o.State) > 0 {
 		if err := e.checkState(o.State); err != nil {

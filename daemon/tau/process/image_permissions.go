@@ -15,19 +15,22 @@ func CheckPermissions(o Options) error {
 		return err
 	}
 	defer root.Close()
-	program, err := root.resolve(o.Binary)
+	program, err := root.object(o.Binary)
 	if err != nil {
 		return o.binaryError(err)
 	}
-	files, _ := o.linkedFiles()
-	slices.Sort(files)
-	for _, file := range append(files, program) {
+	// The path of the binary may be a link in another folder. A file that is missing resolves to "".
+	folder, _ := root.resolve(path.Dir(o.Binary))
+	loader, _ := root.resolve(program.loader)
+	libraries, _ := o.linkedFiles()
+	slices.Sort(libraries)
+	for _, file := range append(libraries, program.path, folder) {
 		const read, execute fs.FileMode = 0o004, 0o001
 		needed := read
-		if file == program {
+		if file == program.path || file == loader || file == folder {
 			needed |= execute
 		}
-		for name := file; name != "/"; name = path.Dir(name) {
+		for name := file; len(name) > len("/"); name = path.Dir(name) {
 			info, err := root.Lstat("." + name)
 			if err != nil {
 				return fmt.Errorf("%s: %w", o.RootField, err)

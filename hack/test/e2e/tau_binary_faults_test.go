@@ -73,7 +73,7 @@ func (h *tauHolder) fill(claim, image, result string) {
 	claim = h.name + "-" + claim
 	sample := mustRead(h.T, filepath.Join(root, "config/samples/15-tau-binary/claim.yaml"))
 	manifest := strings.NewReplacer(": tau}", ": "+claim+"}", "copy-tau", claim, "from-claim", h.name,
-		tauImage, image, "backoffLimit: 2", "backoffLimit: 0").Replace(sample)
+		tauImage, image).Replace(sample)
 	if _, err := tryKubectl(manifest, "-n", namespace, "apply", "-f", "-"); err != nil {
 		h.Fatal(err)
 	}
