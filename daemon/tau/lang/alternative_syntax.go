@@ -1,7 +1,6 @@
 package lang
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -66,18 +65,24 @@ func (p *parser) atFormula() bool {
 	return p.tok.kind == tName && slices.Contains([]string{"always", "run", "r"}, p.tok.text)
 }
 
-// These show that a text without declarations is a spec, and not a key, which could begin with "r/".
-var (
-	// formulaStart matches what follows the command "run": a parenthesis, a negation, or a stream at some time.
-	formulaStart = regexp.MustCompile(`^(\s+[(!]|[\s(]+\w+\[[\w -]+\])`)
-	// timeIndex matches what follows the bracket after a stream's name.
-	timeIndex = regexp.MustCompile(`^[tn0-9]\]`)
-)
+// beginsFormula reports whether the text after the command "run" is a formula, and not the rest of a key,
+// which could begin with "r/". A key has no space.
+func beginsFormula(text string) bool {
+	rest := strings.TrimLeft(text, " \t\r\n")
+	first, _, _ := strings.Cut(rest, " ")
+	return rest != text && strings.ContainsAny(first, "(![")
+}
+
+// beginsTime reports whether the text after a bracket is the time of a stream, as in o1[t].
+func beginsTime(text string) bool {
+	index, _, closed := strings.Cut(text, "]")
+	return closed && len(index) == 1 && strings.Contains("tn0123456789", index)
+}
 
 // skipKeywords skips "always", "r" or "run", and an "always" after the last two.
 func (p *parser) skipKeywords() {
 	isCommand := p.tok.text != "always"
-	p.begun = p.begun || !isCommand || formulaStart.MatchString(p.text)
+	p.begun = p.begun || !isCommand || beginsFormula(p.text)
 	p.advanceToken()
 	if isCommand && p.tok.kind == tName && p.tok.text == "always" {
 		p.skipKeywords()

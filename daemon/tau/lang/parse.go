@@ -133,7 +133,7 @@ func (p *parser) decl() Decl {
 	d := Decl{Pos: p.tok.pos}
 	d.Name = p.expect(tName, "a stream's name").text
 	if p.tok.kind == "[" {
-		p.begun = p.begun || timeIndex.MatchString(p.text)
+		p.begun = p.begun || beginsTime(p.text)
 		p.failAt(d.Pos,
 			`expected a declaration (name : type := ...) or "always" before the formula, found %s[`, d.Name)
 	}
