@@ -43,7 +43,7 @@ var sampleLines = map[string]int{
 	"14-restore-a-ledger/2-resume.yaml":              7,
 	"15-tau-binary/from-image.yaml":                  9,
 	"15-tau-binary/from-claim.yaml":                  9,
-	"15-tau-binary/claim.yaml":                       30,
+	"15-tau-binary/claim.yaml":                       61,
 	"16-binance-demo/agent.yaml":                     14,
 	"17-risk-policy/1-capital.yaml":                  12,
 	"17-risk-policy/2-one-account-btc.yaml":          12,

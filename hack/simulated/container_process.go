@@ -104,6 +104,7 @@ func (w *worker) environment() (env []string, err error) {
 		switch {
 		case v.ValueFrom != nil && v.ValueFrom.FieldRef != nil:
 			value = fields[v.ValueFrom.FieldRef.FieldPath]
+		case v.ValueFrom != nil && v.ValueFrom.ResourceFieldRef != nil: // The simulated node enforces no limit.
 		case v.ValueFrom != nil:
 			err = fmt.Errorf("variable %s: the simulated node takes a value only from a field of the pod", v.Name)
 		case v.Name == "HOST": // a strategy must not listen on the machine's other addresses

@@ -126,7 +126,7 @@ func TestPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, v := range rendered.Template.Apply.Spec.Containers[0].Env {
-				if strings.HasPrefix(*v.Name, "TAUD_") {
+				if strings.HasPrefix(*v.Name, "TAUD_") && v.Value != nil { // The kubelet supplies the others.
 					t.Setenv(*v.Name, *v.Value)
 				}
 			}
