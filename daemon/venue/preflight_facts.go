@@ -2,6 +2,7 @@ package venue
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -54,17 +55,26 @@ type Fact[T any] struct {
 	// Err is why the request for the fact failed, so that it is asked for again. It contains no
 	// credentials.
 	Err string
+	// Held is true if that failure is ErrHeld.
+	Held bool
 }
 
 // Known returns a fact with that value.
 func Known[T any](value T) Fact[T] { return Fact[T]{Value: value, Known: true} }
 
-// HeldForRateLimit ends the error text of a request that an adapter has not sent because of its own
-// pacing. Facts and accounts carry their errors as text.
-const HeldForRateLimit = "waiting, to stay within the exchange's rate limit"
+// ErrHeld is the error of a request that an adapter has not sent because of its own pacing.
+var ErrHeld = errors.New("waiting, to stay within the exchange's rate limit")
+
+// BalanceThrottler is a venue that may hold back its request for the balances.
+type BalanceThrottler interface {
+	// BalancesHeld reports whether the last Account has failed with ErrHeld.
+	BalancesHeld() bool
+}
 
 // Failed returns a fact whose request failed.
-func Failed[T any](err error) Fact[T] { return Fact[T]{Err: err.Error()} }
+func Failed[T any](err error) Fact[T] {
+	return Fact[T]{Err: err.Error(), Held: errors.Is(err, ErrHeld)}
+}
 
 // Facts is the result of Inspect.
 type Facts struct {

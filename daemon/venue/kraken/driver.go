@@ -37,15 +37,17 @@ type driver struct {
 	client *client
 	begun  time.Time
 
-	pair            *pair            // the exchange's description; nil until fetched
-	pairAt          time.Time        // when it was fetched; zero when it must be fetched again
-	assets          map[string]asset // by canonical name
-	assetsAt        time.Time
-	clock           reading // for deadlines
-	lastClock       reading // the latest, however slow
-	account         core.Account
-	accountAt       time.Time // when it was read; zero when it must be read again
-	accountErr      string    // why the last read failed, or ""
+	pair       *pair            // the exchange's description; nil until fetched
+	pairAt     time.Time        // when it was fetched; zero when it must be fetched again
+	assets     map[string]asset // by canonical name
+	assetsAt   time.Time
+	clock      reading // for deadlines
+	lastClock  reading // the latest, however slow
+	account    core.Account
+	accountAt  time.Time // when it was read; zero when it must be read again
+	accountErr string    // why the last read failed, or ""
+	// balancesHeld is the result of BalancesHeld.
+	balancesHeld    bool
 	searchErr       string    // the same for the last search of an order
 	pausedUntil     time.Time // the end of the pause after any rate limit but the ticker's
 	keyLimitedUntil time.Time // the same after a rate limit of the key
@@ -96,6 +98,7 @@ func (d *driver) rejectsSells() string {
 
 // Balances implements spot.Driver.
 func (d *driver) Balances(ctx context.Context, stopRests bool) core.Account {
+	d.balancesHeld = false
 	if err := d.checkRateLimit(); err != nil {
 		return core.Account{Err: err.Error()}
 	}
@@ -124,6 +127,7 @@ func (d *driver) Balances(ctx context.Context, stopRests bool) core.Account {
 	case d.within(d.accountAt, maxAge) || cached && !room:
 		return d.account
 	case !room:
+		d.balancesHeld = d.accountErr == ""
 		return core.Account{Err: cmp.Or(d.accountErr, "balances: "+errNoRoom.Error())}
 	}
 	a, err := d.read(ctx)
@@ -197,3 +201,6 @@ func (d *driver) checkRateLimit() error {
 	}
 	return nil
 }
+
+// BalancesHeld implements venue.BalanceThrottler.
+func (d *driver) BalancesHeld() bool { return d.balancesHeld }

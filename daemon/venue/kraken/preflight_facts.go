@@ -48,6 +48,7 @@ func (d *driver) Describe(ctx context.Context) (f venue.Facts) {
 			Value: slices.Contains(key.Value.Permissions, id),
 			Known: key.Known && key.Value.Permissions != nil,
 			Err:   key.Err,
+			Held:  key.Held,
 		}
 	}
 	for _, right := range neededRights {
@@ -131,7 +132,7 @@ func (d *driver) takerFee(ctx context.Context) venue.Fact[venue.Fee] {
 		} `json:"fees"`
 	}](ctx, d, "TradeVolume", url.Values{"pair": {d.pair.name}})
 	if !volume.Known || len(volume.Value.Fees) != 1 {
-		return venue.Fact[venue.Fee]{Err: volume.Err}
+		return venue.Fact[venue.Fee]{Err: volume.Err, Held: volume.Held}
 	}
 	var fee venue.Fee
 	for _, tier := range volume.Value.Fees { // under whichever of the pair's names

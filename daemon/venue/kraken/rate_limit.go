@@ -1,7 +1,6 @@
 package kraken
 
 import (
-	"errors"
 	"sync"
 	"time"
 
@@ -51,7 +50,7 @@ const (
 	beforePreflight = whileFlat + 6
 )
 
-var errNoRoom = errors.New(venue.HeldForRateLimit)
+var errNoRoom = venue.ErrHeld
 
 // costOf returns what a private method adds to the counter. Orders and cancels have a limit of their
 // own, so they never wait.

@@ -121,7 +121,7 @@ func (r *run) burn(f *venue.ChainFacts) {
 	const name = "burn"
 	switch why := f.Burn.Value; {
 	case f.Burn.Err != "":
-		r.requestFailed(name, "the request failed: "+f.Burn.Err, "try again")
+		r.requestFailed(name, "the request failed: "+f.Burn.Err, "try again", f.Burn.Held)
 	case !f.Burn.Known:
 		r.add(name, Unknown, "it is simulated once the wallet holds the quote token")
 	case why != "" && f.BurnsItself:

@@ -3,7 +3,6 @@ package preflight
 import (
 	"context"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -61,14 +60,16 @@ func (r *run) noAccount(v venue.Venue, why string) {
 	case access.Restricted: // The error has the next step, and trying again does not help.
 		r.add("account", Fail, "%s", why)
 	default:
-		r.requestFailed("account", why, r.advice())
+		throttler, ok := v.(venue.BalanceThrottler)
+		r.requestFailed("account", why, r.advice(), ok && throttler.BalancesHeld())
 	}
 }
 
-// requestFailed fails a check whose request ended with the error text why.
-func (r *run) requestFailed(name, why, advice string) {
-	if strings.HasSuffix(why, venue.HeldForRateLimit) {
-		r.add(name, Fail, postponed)
+// requestFailed fails a check whose request ended with the error text why. held is true if that
+// error is venue.ErrHeld.
+func (r *run) requestFailed(name, why, advice string, held bool) {
+	if held {
+		r.result = append(r.result, Check{Name: name, Verdict: Fail, Text: postponed, Postponed: true})
 		return
 	}
 	r.add(name, Fail, "%s; %s", why, advice)

@@ -31,6 +31,8 @@ type Check struct {
 	Need fixed.Value `json:"-"`
 	// CannotSell is true if the check has failed because the venue rejects a test sell.
 	CannotSell bool `json:"-"`
+	// Postponed is true if the check has failed only because its request was held back.
+	Postponed bool `json:"-"`
 }
 
 // Result holds the checks of one preflight. It is empty if none has run.
@@ -63,7 +65,7 @@ func (r Result) Summary() string {
 		for _, c := range r {
 			switch {
 			case c.Verdict != v:
-			case c.Text == postponed:
+			case c.Postponed:
 				waits = true
 			case v == Unknown:
 				unknown = append(unknown, c.Name)
