@@ -83,16 +83,15 @@ func (d *daemon) startTestCall(ctx context.Context, s *core.State) {
 	ctx, cancel := context.WithCancel(ctx)
 	call := &task.Group{OnPanic: task.Supervisor(ctx)}
 	call.Go(func() {
-		err := d.TryProgram(ctx)
-		if err == nil || errors.Is(err, ErrNotTried) {
+		failure, failed := errors.AsType[*TestCallError](d.TryProgram(ctx))
+		if !failed {
 			return
 		}
-		cause, traceback, _ := strings.Cut(err.Error(), "\n")
-		for line := range strings.Lines(traceback) {
-			d.log.WithName("strategy").Info("strategy stderr", "text", strings.TrimSuffix(line, "\n"))
+		for _, line := range failure.Output {
+			d.log.WithName("strategy").Info("strategy stderr", "text", line)
 		}
-		logging.Warn(d.log, cause)
-		reporter.NoteTestCall(cause)
+		logging.Warn(d.log, failure.Cause)
+		reporter.NoteTestCall(failure.Cause)
 	})
 	d.closers.addStop(testCall, func() {
 		cancel()

@@ -39,8 +39,8 @@ const (
 // can write only to a temporary folder of its own.
 //
 // The error wraps ErrNotTried if there is no program or no sandbox, if the program needs the network,
-// or if ctx is canceled. Any other error has the cause in its first line, followed by the last lines
-// that the program printed. A correct program can fail a test call, so an error must block nothing.
+// or if ctx is canceled. Any other error is a [*TestCallError]. A correct program can fail a test call,
+// so an error must block nothing.
 func (s *Setup) TryProgram(ctx context.Context) error {
 	c := s.Config
 	switch {
@@ -68,8 +68,19 @@ func (s *Setup) TryProgram(ctx context.Context) error {
 	case output.DeniedSocket():
 		return fmt.Errorf("%w, because the program needs the network", ErrNotTried)
 	}
-	cause := "the strategy failed a test call with made-up bars: " + failure
-	return errors.New(strings.Join(append([]string{cause}, output.Lines()...), "\n"))
+	return &TestCallError{Cause: "the strategy failed a test call with made-up bars: " + failure, Output: output.Lines()}
+}
+
+// TestCallError is the failure of a test call.
+type TestCallError struct {
+	Cause string
+	// Output has the last lines that the program printed.
+	Output []string
+}
+
+// Error returns the cause in its first line, and then the program's output.
+func (e *TestCallError) Error() string {
+	return strings.Join(append([]string{e.Cause}, e.Output...), "\n")
 }
 
 // testedProgram is a strategy that may declare how many bars its signals depend on.

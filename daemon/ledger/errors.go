@@ -3,7 +3,6 @@ package ledger
 import (
 	"errors"
 	"fmt"
-	"strings"
 )
 
 var (
@@ -28,25 +27,13 @@ type CorruptionError struct {
 }
 
 // Error returns the location, the problem, and what was expected and found.
-func (e *CorruptionError) Error() string { return e.Describe(": ") }
-
-// Describe returns where the damage is and what it is, with separator between the two.
-func (e *CorruptionError) Describe(separator string) string {
+func (e *CorruptionError) Error() string {
 	where := e.Segment
 	if where == "" {
 		where = "the folder"
 	}
-	return fmt.Sprintf("ledger damaged at record %d (%s, offset %d)%s%s: expected %s, found %s",
-		e.Seq, where, e.Offset, separator, e.Problem, e.Expected, e.Found)
-}
-
-// DescribeError returns the text of any error for a terminal. Damage to a ledger gets one line for
-// where it is, and one for what it is.
-func DescribeError(err error) string {
-	if damage, ok := errors.AsType[*CorruptionError](err); ok {
-		return strings.Replace(err.Error(), damage.Error(), damage.Describe("\n"), 1)
-	}
-	return err.Error()
+	return fmt.Sprintf("ledger damaged at record %d (%s, offset %d): %s: expected %s, found %s",
+		e.Seq, where, e.Offset, e.Problem, e.Expected, e.Found)
 }
 
 // LockedError reports that another process, or another Ledger of this process, has the ledger

@@ -8,8 +8,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/client-go/tools/clientcmd"
-
-	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
 // describeError returns the message of a failed command. The client's own messages for a missing
@@ -22,7 +20,7 @@ func describeError(err error) string {
 		return "this cluster lacks the CRDs of TauDaemon. Install the operator with make deploy, " +
 			"or choose another cluster with --context"
 	}
-	return ledger.DescribeError(err)
+	return err.Error()
 }
 
 // noSuchAgent returns the error for a name that the namespace lacks. The usual cause is a forgotten

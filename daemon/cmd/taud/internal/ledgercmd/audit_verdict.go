@@ -102,8 +102,7 @@ func (v *verdict) print(p *terminal.Printer, shown string) error {
 	return p.Err()
 }
 
-// lastLineOf turns an audit's error into its last line. It keeps only the text of the cause, which
-// [ledger.DescribeError] would split into two lines.
+// lastLineOf turns an audit's error into its last line.
 func lastLineOf(err error) error {
 	switch {
 	case err == nil, errors.Is(err, context.Canceled):
