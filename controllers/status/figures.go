@@ -1,9 +1,6 @@
 package status
 
 import (
-	"slices"
-	"strings"
-
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -13,8 +10,9 @@ import (
 )
 
 // This file divides a status into state and figures. Figures, such as the position's value, can
-// change at every tick, so writing them may be deferred. Everything else is state, including any
-// field added later.
+// change at every tick, so writing them may be deferred. A message is a figure too, because it quotes ages,
+// counts and prices, while its code or reason has the state. Everything else is state, including any field
+// added later.
 
 // SameState reports whether next differs from the stored status only in its figures.
 //
@@ -74,11 +72,12 @@ func withoutFigures(status *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaemonStatus 
 		l.RoomBack = metav1.Time{}
 	}
 	if a := s.Archive; a != nil {
-		a.ArchiveReport = v1alpha1.ArchiveReport{Error: withoutNumbers(a.Error)}
+		a.ArchiveReport = v1alpha1.ArchiveReport{Error: a.Error}
+		dropAmounts(&a.Error)
 	}
 	for i := range s.Problems {
-		s.Problems[i].Message = withoutNumbers(s.Problems[i].Message)
-		s.Problems[i].Detail = withoutNumbers(s.Problems[i].Detail)
+		s.Problems[i].Message = ""
+		s.Problems[i].Detail = ""
 	}
 	if s.UnresolvedOrder != nil {
 		s.UnresolvedOrder.LastError = ""
@@ -87,16 +86,15 @@ func withoutFigures(status *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaemonStatus 
 		}
 	}
 	if s.Policy != nil {
-		s.Policy.Message = withoutNumbers(s.Policy.Message)
+		s.Policy.Message = ""
 	}
 	for i := range s.Conditions {
 		c := &s.Conditions[i]
-		c.Message = withoutNumbers(c.Message)
-		// Healthy's message lists the fresh price sources, which change with each tick if one is
-		// slow or rate-limited.
+		c.Message = ""
+		// Healthy's reason says whether a price source is excluded, which changes with each tick if
+		// one is slow or rate-limited.
 		if c.Type == v1alpha1.ConditionHealthy && c.Status == metav1.ConditionTrue {
 			c.Reason = ""
-			c.Message = ""
 		}
 	}
 	return s
@@ -109,12 +107,4 @@ func dropAmounts(amounts ...*string) {
 			*amount = "0"
 		}
 	}
-}
-
-// withoutNumbers removes the words with a digit from a message: ages, counts, prices and request IDs.
-func withoutNumbers(message string) string {
-	words := slices.DeleteFunc(strings.Fields(message), func(word string) bool {
-		return strings.ContainsAny(word, "0123456789")
-	})
-	return strings.Join(words, " ")
 }

@@ -41,7 +41,6 @@ func TestStatusDividesIntoFiguresAndState(t *testing.T) {
 	for name, change := range map[string]func(*status){
 		"the spec":          func(s *status) { s.ObservedGeneration++ },
 		"health":            func(s *status) { s.Conditions[0].Reason = "OracleStale" },
-		"a failing source":  func(s *status) { s.Conditions[0].Message = "fresh: b; not a (999.5 is 9 s old)" },
 		"a quarantine":      func(s *status) { s.Quarantine = &v1alpha1.QuarantineStatus{} },
 		"a fill":            func(s *status) { s.Position.Quantity = "1" },
 		"a whole trade":     func(s *status) { s.Position.RealizedPnL = "1" },
