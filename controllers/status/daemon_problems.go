@@ -47,6 +47,10 @@ func pendingProblem(v view) (string, string, bool) {
 func firstProblem(v view, matches func(*plan.Tracked) bool) (reason, message string, is bool) {
 	for i := range v.o.Memory.Problems {
 		if t := &v.o.Memory.Problems[i]; matches(t) {
+			if !t.Present() {
+				return t.Code, "an earlier problem seems to be over, and the operator waits a minute to see whether " +
+					"it returns. It was that " + cmp.Or(fault.Of(t.Code).Cause, t.Code), true
+			}
 			return t.Code, describe(&t.Problem, v.o.TauDaemon.Name, newFault(v.o)) + problemHint(v.o, t.Code), true
 		}
 	}

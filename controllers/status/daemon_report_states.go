@@ -192,10 +192,21 @@ func quarantineCause(r *v1alpha1.Report) string {
 	return "the agent is quarantined after a fault (" + cmp.Or(r.Quarantine.Reason, "no reason given") + ")"
 }
 
+// quarantineEnd says whether the fault still lasts, and what ends the quarantine.
 func quarantineEnd(td *v1alpha1.TauDaemon, q v1alpha1.QuarantineReport) string {
-	if q.Release == v1alpha1.ReleaseManual {
-		return fmt.Sprintf("%s. Then run kubectl tau resume %s --incident %s",
-			cmp.Or(fault.Of(q.Reason).Remedy, "review the cause"), td.Name, q.Incident)
+	state := cmp.Or(q.Status(), &v1alpha1.QuarantineStatus{}).FaultState()
+	release := "run kubectl tau resume " + td.Name + " --incident " + q.Incident
+	next := fault.Of(v1alpha1.ReasonQuarantined).Remedy
+	switch manual, over := q.Release == v1alpha1.ReleaseManual, q.FaultEndedMillis != 0; {
+	case manual && over:
+		next = "to release the agent, " + release
+	case manual:
+		next = cmp.Or(fault.Of(q.Reason).Remedy, "review the cause") + ". Then " + release
+	case over:
+		next = "the quarantine ends by itself after a few more ticks"
 	}
-	return fault.Of(v1alpha1.ReasonQuarantined).Remedy
+	if state == "" {
+		return next
+	}
+	return state + ". " + capitalized(next)
 }

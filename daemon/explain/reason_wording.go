@@ -125,7 +125,7 @@ var reasons = map[reason.Code]string{
 // anomalies describes one occurrence of every anomaly code, with arguments like the message of a
 // reason. Package fault describes the codes in general.
 var anomalies = map[core.AnomalyCode]string{
-	core.OracleStale: "{count} of {total} price sources are fresh and agree, but the agent needs {threshold}",
+	core.OracleStale: "{count} of {total} price sources were fresh and agreed, but the agent needs {threshold}",
 	core.PriceMove: "the price moved {measured%} in one tick, from {reference} to {price}, " +
 		"and the limit is {threshold%}",
 	core.ClockSkew: "{reason} from ours by up to {measured s}, and the limit is {threshold s} " +
@@ -138,7 +138,7 @@ var anomalies = map[core.AnomalyCode]string{
 	core.Stalled:             "the sale of the position is overdue",
 	core.PreTradeDenied:      "the specs asked for a buy that failed the check {code}",
 	core.OrderRejected:       "a {side} of {qty} was rejected ({detail})",
-	core.OrderAmbiguous:      "the status of a {side} of {qty} is unknown ({detail})",
+	core.OrderAmbiguous:      "the status of a {side} of {qty} was unknown ({detail})",
 	core.ChainReorganized: "the chain has changed a trade after it was booked, so the agent's books may be wrong " +
 		"({detail})",
 	core.ResolutionContradicted: "the exchange contradicts an order result that was entered manually ({detail})",
@@ -147,7 +147,7 @@ var anomalies = map[core.AnomalyCode]string{
 	core.ReplayAlert:            "{reason}",
 	core.PositionMismatch:       "{reason}",
 	core.StopRejected:           "the exchange rejected the stop order for {qty} at {price} ({detail})",
-	core.BalanceLow:             "the account holds {free}, but the position is {qty}",
+	core.BalanceLow:             "the account held {free}, but the position was {qty}",
 	core.PositionGone:           "the position can't be sold ({detail})",
 	core.VenueUnreachable:       "the balances are unknown ({detail})",
 	core.ClockStep:              "the clock jumped ({detail})",
@@ -156,7 +156,7 @@ var anomalies = map[core.AnomalyCode]string{
 	core.BidBelowFloor: "the exchange's bid of {price} is ignored, as the market is at {reference} " +
 		"and the lowest accepted bid is {limit}",
 	core.LedgerDamaged: "the ledger is corrupted on disk ({detail})",
-	core.RiskHalted:    "equity has fallen {measured%} from its peak, and the drawdown limit is {threshold%}",
+	core.RiskHalted:    "equity fell {measured%} from its peak, and the drawdown limit is {threshold%}",
 }
 
 // exits holds a clause to follow "because" for each exit reason whose usual message is only a short

@@ -141,7 +141,7 @@ func TestLowBalanceNamesTheCoinsThatAnotherOrderLocks(t *testing.T) {
 	l := holding(t)
 	l.account = func(a *core.Account) { a.Base, a.Held = 0, a.Base }
 	tick := l.step()
-	const want = "the account holds 0 besides 1 that another order locks, but the position is 1"
+	const want = "the account held 0 besides 1 that another order locks, but the position was 1"
 	if found := explain.Tick(&tick); !strings.Contains(found, want) {
 		t.Errorf("expected %q, found %q", want, found)
 	}

@@ -33,7 +33,8 @@ type Dependencies struct {
 	// AnotherAccount is set if the API key belongs to another account than the position.
 	AnotherAccount bool
 	// NoQuorum is why the last reading had no quorum of fresh prices, or "".
-	NoQuorum string
+	// SourceErr is the guard.Quote.Err of the source that it names, or "".
+	NoQuorum, SourceErr string
 	// DiskFull is why the ledger's disk has too little room for a buy, or "".
 	DiskFull string
 	// Probed is set once the first probe has run. The first test sell of a holder comes before it.
@@ -53,6 +54,7 @@ func (s RunStatus) Dependencies() (d Dependencies) {
 	d.Chain = l.Executor.Obstacles()
 	d.AnotherAccount = l.Executor.AnotherAccount()
 	d.NoQuorum = l.prices.noQuorum
+	d.SourceErr = l.prices.sourceErr
 	d.DiskFull = l.maintenance.DiskFull()
 	d.Probed = l.due.probed
 	return d

@@ -145,7 +145,7 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 	}{
 		{
 			name: "all sources are stale", oracle: "minQuorum: 2", fault: all(func(f *feedState) { f.oldMS = 1501 }),
-			detail: "0 of 3 price sources are fresh and agree, but the agent needs 2",
+			detail: "0 of 3 price sources were fresh and agreed, but the agent needs 2",
 			why: [3]string{
 				"its price is 1.501 s old, and the limit is 1.5 s",
 				"its price is 1.501 s old, and the limit is 1.5 s",
@@ -157,14 +157,14 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				s[0].status = 500
 				s[2].status = 404
 			},
-			detail: "1 of 3 price sources are fresh and agree, but the agent needs 2",
+			detail: "1 of 3 price sources were fresh and agreed, but the agent needs 2",
 			why:    [3]string{"status: the reply was HTTP 500", "", "status: the reply was HTTP 404"},
 		},
 		{
 			name:   "an outlier breaks a quorum of all",
 			oracle: "minQuorum: 3",
 			fault:  func(s *[3]feedState, _ int64) { s[1].price = "105" },
-			detail: "2 of 3 price sources are fresh and agree, but the agent needs 3",
+			detail: "2 of 3 price sources were fresh and agreed, but the agent needs 3",
 		},
 		{
 			name: "the publish times of two sources are frozen", oracle: "minQuorum: 2",
@@ -172,7 +172,7 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				s[0].frozenMS = nowMS
 				s[1].frozenMS = nowMS
 			},
-			detail: "1 of 3 price sources are fresh and agree, but the agent needs 2",
+			detail: "1 of 3 price sources were fresh and agreed, but the agent needs 2",
 			why: [3]string{
 				"its price is 2 s old, and the limit is 1.5 s", "its price is 2 s old, and the limit is 1.5 s", "",
 			},
@@ -180,7 +180,7 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 		{
 			name: "our clock is behind that of every source", oracle: "minQuorum: 2, maxSkew: 2s",
 			fault:  all(func(f *feedState) { f.aheadMS = 60_000 }),
-			detail: "0 of 3 price sources are fresh and agree, but the agent needs 2",
+			detail: "0 of 3 price sources were fresh and agreed, but the agent needs 2",
 			why:    [3]string{"its clock is ", "its clock is ", "its clock is "},
 		},
 	} {

@@ -30,9 +30,9 @@ type prices struct {
 	tie    watch.Tie
 	// edited tracks sources that have yet to agree with the venue: see edited_price_sources.go.
 	edited watch.EditedSources
-	// noQuorum is Dependencies.NoQuorum, as of the reading that ended at readAt on Clock.Boot.
-	noQuorum string
-	readAt   time.Duration
+	// noQuorum and sourceErr are those of Dependencies, as of the reading that ended at readAt on Clock.Boot.
+	noQuorum, sourceErr string
+	readAt              time.Duration
 	// tickTimedOut is set if the last tick gave up waiting for a source or the venue.
 	tickTimedOut bool
 	// slowUntil is a time of Clock.Boot: see readSlowly.
@@ -109,6 +109,7 @@ func (p *prices) probe(ctx context.Context) {
 func (p *prices) noteQuorum(quotes []guard.Quote, ms int64, ok bool) {
 	p.readAt = p.Clock.Boot()
 	p.noQuorum = ""
+	p.sourceErr = ""
 	if ok {
 		return
 	}
@@ -116,6 +117,7 @@ func (p *prices) noteQuorum(quotes []guard.Quote, ms int64, ok bool) {
 	for i := range quotes {
 		if why := explain.Source(&p.params.Freshness, i, &quotes[i], ms); why != "" {
 			p.noQuorum = "source " + quotes[i].Source + ": " + why
+			p.sourceErr = quotes[i].Err
 			return
 		}
 	}

@@ -19,7 +19,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -351,7 +350,7 @@ func TestStatusShowsAQuarantine(t *testing.T) {
 	r.Price = agenttest.At("")
 	r.tick(10)
 	r.expect("get_status", `{}`, `"quarantine":{"active":true`, "OracleStale",
-		explain.Meaning(core.OracleStale)+`)","remedy"`) // our own words are not quoted
+		`were fresh and agreed, but the agent needs 2)","remedy"`) // our own words are not quoted
 }
 
 func TestRetryDoesNotBuyTwice(t *testing.T) {

@@ -188,7 +188,8 @@ func (s *agentStatus) addProblems(r *v1alpha1.Report) {
 		s.Blocks = append(s.Blocks, forModel(b, &s.Untrusted))
 	}
 	if r.Quarantine.Active {
-		s.Quarantine = &r.Quarantine
+		s.Quarantine = new(r.Quarantine)
+		s.Quarantine.Detail = "" // It may quote a stranger.
 	}
 	if text := status.Unguarded(explain.UnitsOf(s.Market), &r.Position); text != "" {
 		s.Warnings = append(s.Warnings, text)

@@ -51,7 +51,9 @@ func (r *Reporter) blocks(run loop.RunStatus, report *v1alpha1.Report) (all []v1
 		case reason.Quarantined:
 			if q := &run.State.Quarantine; q.Active && q.Reason == core.RiskHalted {
 				b.Message = fmt.Sprintf("the agent is quarantined (%s; risk.maxDrawdownBps is %d)",
-					explain.Meaning(q.Reason), run.Boot.Params.Risk.MaxDrawdownBps)
+					cmp.Or(report.Quarantine.Cause, explain.Meaning(q.Reason)), run.Boot.Params.Risk.MaxDrawdownBps)
+			} else if cause := report.Quarantine.Cause; cause != "" {
+				b.Message = explain.WithDetail("the agent is quarantined", cause)
 			}
 		case reason.Paused:
 			if run.PausedByRecovery() {

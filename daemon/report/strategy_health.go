@@ -30,7 +30,7 @@ func (r *Reporter) AwaitStrategyProbe() {
 func (r *Reporter) NoteStrategyProbe(err error) { r.strategyProbe.Store(new(errorText(err))) }
 
 // NoteCandleProbe takes why the exchange serves no candles, or nil. Any goroutine may call it.
-func (r *Reporter) NoteCandleProbe(err error) { r.candleProbe.Store(new(errorText(err))) }
+func (r *Reporter) NoteCandleProbe(err error) { r.candleProbe.Store(&err) }
 
 // strategyHealth returns the strategy's health. Its error also says if an edit may be the cause.
 func strategyHealth(status *loop.RunStatus) proposal.Health {

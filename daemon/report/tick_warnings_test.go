@@ -89,7 +89,7 @@ func TestTerminalGetsWarningsInSentences(t *testing.T) {
 	e.Decision.Anomalies = []core.Anomaly{{Code: core.Stalled}}
 	r.Tick(e)
 	for _, want := range []string{
-		"WARN 0 of 0 price sources are fresh",
+		"WARN 0 of 0 price sources were fresh",
 		"An earlier warning is over (too few price sources agreed).\n",
 		"WARN A quarantine begins. The sale of the position is overdue",
 		"WARN It can't pay for 1 ETH at 2,000 USD. The account has 0 USD. The agent's own cash is 900 USD.\n",

@@ -14,7 +14,6 @@ import (
 	"golang.org/x/term"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
@@ -56,7 +55,7 @@ func list(out io.Writer, agents []*view, everywhere bool, width int, now time.Ti
 		}
 		p.Linef("%s – %s", name, inNamespace(note, v.TauDaemon))
 		if q := v.Status.Quarantine; q != nil && v.Status.State != v1alpha1.StateQuarantined {
-			p.Linef("%s – It is also quarantined (%s); %s", name, explain.Meaning(core.AnomalyCode(q.Reason)),
+			p.Linef("%s – It is also quarantined (%s); %s", name, status.QuarantineCause(q),
 				inNamespace(agentStatus(v).QuarantineEnd(), v.TauDaemon))
 		}
 	}

@@ -57,7 +57,7 @@ func totalCells(agents []*view, everywhere bool, now time.Time) (cells, leftOut 
 		for _, v := range agents {
 			amounts := amountsOf(v, now)
 			all.Add(amounts)
-			if strings.HasPrefix(amounts.Cells(u)[column], v1alpha1.QuantityUnknown) {
+			if !amounts.Known(column) {
 				unknown = append(unknown, listedName(v, everywhere))
 			} else {
 				known.Add(amounts)

@@ -91,16 +91,19 @@ var anomalies = map[Code]Row{
 		Remedy:      "check the network and the price sources in spec.oracle",
 		SameAs:      reason.StalePrices,
 		Outage:      Symptom,
+		Persists:    true,
 	},
 	GuardError: {
 		Consequence: quarantined,
 		Cause:       "a safety check could not be computed",
 		Remedy:      "check that no price or amount exceeds 9.2 billion",
+		Persists:    true,
 	},
 	NoVerdict: {
 		Consequence: quarantined,
 		Cause:       "the Tau specs returned no decision",
 		Remedy:      "if this lasts, correct the cause of that failure. The daemon keeps trying to start the Tau binary",
+		Persists:    true,
 	},
 	EngineDisagreement: {
 		Consequence: quarantined,
@@ -145,6 +148,7 @@ var anomalies = map[Code]Row{
 		Cause:       "an order's status is unknown",
 		Remedy:      "if this lasts, look the order up at the exchange or in a block explorer",
 		SameAs:      reason.OrderUnresolved,
+		Persists:    true,
 	},
 	ChainReorganized: {
 		Consequence: quarantined,

@@ -32,6 +32,9 @@ type Row struct {
 	Outage Role
 	// OwnDetail is true if the problem's detail quotes nobody, so that a notification may include it.
 	OwnDetail bool
+	// Persists is true for the reason of a quarantine that is a state, and not a single event, so that a later
+	// tick shows whether it is over.
+	Persists bool
 	// HasHashes is true if the detail of a halt is too technical for an Event.
 	HasHashes bool
 	// HoldsUpgrade is true if the fault keeps the agent's rollout slot although it endangers no position.

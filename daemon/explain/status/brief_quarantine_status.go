@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -69,12 +70,13 @@ func (a *Agent) addQuarantine(t *table) {
 	if q == nil || a.omits(reason.Quarantined) {
 		return
 	}
-	cause := "because " + explain.QuarantineCause(core.AnomalyCode(q.Reason), q.Spec, q.Invariant)
+	cause := "because " + QuarantineCause(q)
 	switch {
 	case a.Details:
-		t.add("quarantine", fmt.Sprintf("%s (%s, at tick %d)", cause, q.Reason, q.SinceTick), a.QuarantineEnd())
+		t.add("quarantine", fmt.Sprintf("%s (%s, at tick %d)", cause, q.Reason, q.SinceTick), q.FaultState(),
+			a.QuarantineEnd())
 	case !a.omits(reason.Code(q.Reason)):
-		t.add("quarantine", cause, a.QuarantineEnd())
+		t.add("quarantine", cause, q.FaultState(), a.QuarantineEnd())
 	case !a.omits(reason.CoinsMissing): // That verdict also says how the quarantine ends.
 		t.add("quarantine", a.QuarantineEnd())
 	}
@@ -92,4 +94,9 @@ func (a *Agent) QuarantineEnd() string {
 	default:
 		return "it ends automatically once the fault is over"
 	}
+}
+
+// QuarantineCause returns a clause with the fault that began a quarantine, and its figures if they are known.
+func QuarantineCause(q *v1alpha1.QuarantineStatus) string {
+	return cmp.Or(q.Cause, explain.QuarantineCause(core.AnomalyCode(q.Reason), q.Spec, q.Invariant))
 }

@@ -68,12 +68,12 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		},
 		"bad|Not buying until you release it|Review the trades. Then release the agent: resume --incident q6|": {
 			Quarantine: v1alpha1.QuarantineReport{
-				Reason: "RiskHalted", Incident: "q6", Release: v1alpha1.ReleaseManual,
+				Active: true, Reason: "RiskHalted", Incident: "q6", Release: v1alpha1.ReleaseManual,
 			},
 			Blocks: blocks("Quarantined"),
 		},
 		"bad|Not buying after a fault|Check the network": {
-			Quarantine: v1alpha1.QuarantineReport{Reason: "OracleStale"}, Blocks: blocks("Quarantined"),
+			Quarantine: v1alpha1.QuarantineReport{Active: true, Reason: "OracleStale"}, Blocks: blocks("Quarantined"),
 		},
 		"bad|No stop at the exchange|": {
 			Position: held, ExchangeStop: &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone},

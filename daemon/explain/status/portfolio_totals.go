@@ -76,6 +76,15 @@ func (a *Amounts) Add(b Amounts) {
 // Headings name the columns of Amounts.Cells. A heading has the same meaning in every table.
 var Headings = []string{"EQUITY", "HELD", "OPEN PNL", "TODAY", "PNL", "DAILY LIMIT USED"}
 
+// Known reports whether the figure under Headings[column] is known. Nothing is used of no daily limit.
+func (a *Amounts) Known(column int) bool {
+	amount := a.all()[column]
+	if amount == &a.LostInDay && (a.MaxLossPerDay == v1alpha1.Unlimited || a.MaxLossPerDay == v1alpha1.QuantityUnknown) {
+		amount = &a.MaxLossPerDay
+	}
+	return *amount != v1alpha1.QuantityUnknown
+}
+
 // Cells returns the amounts for people, in the order of Headings.
 func (a *Amounts) Cells(u explain.Units) []string {
 	used := Used(u, a.LostInDay, a.MaxLossPerDay)

@@ -78,7 +78,9 @@ func (t *table) add(topic string, lines ...string) {
 		return
 	}
 	for _, line := range lines {
-		*t = append(*t, Row{topic, line})
+		if line != "" {
+			*t = append(*t, Row{topic, line})
+		}
 		topic = ""
 	}
 }

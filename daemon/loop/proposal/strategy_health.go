@@ -45,6 +45,8 @@ type Health struct {
 	// Error is why the last request failed, or why there are no candles. It is "" after a response and
 	// during a normal start. It may quote the strategy.
 	Error string
+	// CandleErr is the cause of NoCandles. It may be nil.
+	CandleErr error
 	// Responded is true once the strategy has given a valid response.
 	Responded bool
 	// Recent is true for NoCandles that has not lasted for downAfter yet.
@@ -80,7 +82,7 @@ type candleWait struct {
 	since, until time.Duration
 	// first is true if the wait began at the first tick of this run.
 	first bool
-	cause string
+	cause error
 }
 
 // expect notes that a response has been expected since the given time, unless one was expected earlier.
@@ -123,10 +125,10 @@ func (c *Collector) Health() Health {
 		out.Condition = Down
 	case h.candles.until != 0 && now >= h.candles.until:
 		out.Condition = NoCandles
-		out.Error = h.candles.cause
+		out.CandleErr = h.candles.cause
 	case failure != nil:
 		out.Condition = NoCandles
-		out.Error = failure.Error()
+		out.CandleErr = failure
 		out.Recent = now-h.candles.since < downAfter
 	case h.candles.first, first && !overdue:
 		if !h.startEnded {
@@ -136,7 +138,13 @@ func (c *Collector) Health() Health {
 			out.Error = ""
 		}
 	}
-	h.startEnded = h.startEnded || out.Condition == NoCandles
+	if out.Condition == NoCandles {
+		h.startEnded = true
+		out.Error = ""
+	}
+	if out.CandleErr != nil {
+		out.Error = out.CandleErr.Error()
+	}
 	return out
 }
 
@@ -182,7 +190,7 @@ func (c *Collector) noteNoCandle(ms int64, err error) {
 		w.until = now + min(2*time.Duration(c.IntervalMS)*time.Millisecond, longestCandleWait)
 	}
 	if err != nil {
-		w.cause = err.Error()
+		w.cause = err
 	}
 }
 

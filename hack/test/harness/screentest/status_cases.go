@@ -77,6 +77,7 @@ func afterFall(t *testing.T, risk string) v1alpha1.Report {
 func quarantines(flat v1alpha1.Report, code core.AnomalyCode) []Case {
 	cause := explain.Meaning(code)
 	flat.Quarantine.Reason = string(code)
+	flat.Quarantine.Cause = cause
 	flat.Anomaly = &v1alpha1.AnomalyReport{Code: string(code), Detail: cause}
 	flat.Decision = cause
 	holder := flat

@@ -1,0 +1,35 @@
+package loop_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+func TestQuarantineNamesItsFactsAndSaysWhenItsFaultIsOver(t *testing.T) {
+	r := agenttest.New(t, "quarantine: {release: Manual}")
+	r.Start()
+	r.Until("a position", 10, r.Holding)
+	verdict := func() status.HealthVerdict {
+		command := func(name string, _ ...string) string { return name }
+		return status.Judge(&status.Situation{
+			Report: new(r.Report(v1alpha1.PhaseRunning)), Now: time.Now().UTC(), Command: command,
+		})
+	}
+	const facts = "0 of 3 price sources were fresh and agreed, but the agent needs 2. "
+	for _, step := range []struct{ price, text, action string }{
+		{"", facts + "That fault still lasts", "Check the network"},
+		{"100", facts + "That fault has been over since ", "Release the agent"},
+		{"", facts + "That fault still lasts", "Check the network"},
+	} {
+		r.Price = func(uint64) string { return step.price }
+		r.Tick(5)
+		if v := verdict(); !strings.HasPrefix(v.Text, step.text) || !strings.HasPrefix(v.Action, step.action) {
+			t.Errorf("with the price %q: want %q and %q, got %+v", step.price, step.text, step.action, v)
+		}
+	}
+}
