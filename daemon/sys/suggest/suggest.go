@@ -73,8 +73,11 @@ func complete(text string, command *regexp.Regexp, agent string, flagsFor func(s
 	var out strings.Builder
 	for at := command.FindStringIndex(text); at != nil; at = command.FindStringIndex(text) {
 		rest := text[at[1]:]
-		given := strings.Fields(rest[:clauseEnd.FindStringIndex(rest)[0]])
-		end := at[1] + argumentsLength(rest, agent)
+		// An argument never ends the clause, although it may look like the next command: an agent can
+		// have the name taud.
+		known := argumentsLength(rest, agent)
+		given := strings.Fields(rest[:known+clauseEnd.FindStringIndex(rest[known:])[0]])
+		end := at[1] + known
 		out.WriteString(text[:end])
 		onlyMentioned := len(given) == 0 && needsID.MatchString(text[:at[1]])
 		for _, f := range flagsFor(text[at[0]:at[1]]) {

@@ -35,6 +35,19 @@ func TestKubectlAddsEachMissingFlagOnce(t *testing.T) {
 	}
 }
 
+func TestKubectlAddsAFlagOnceWhateverTheNames(t *testing.T) {
+	for _, name := range []string{"taud", "kubectl", "tau"} {
+		got := "run kubectl tau recover " + name + " now"
+		want := "run kubectl tau recover " + name + " -n " + name + " --context prod now"
+		for range 2 {
+			got = suggest.Kubectl(got, name, suggest.Namespace(name), suggest.Flag{Name: "--context", Value: "prod"})
+			if got != want {
+				t.Errorf("want %q, got %q", want, got)
+			}
+		}
+	}
+}
+
 func TestTaudNeverChangesWhichAgentsACommandNames(t *testing.T) {
 	flags := func([]string) []suggest.Flag { return []suggest.Flag{{Name: "--agent", Value: "eth"}} }
 	for text, want := range map[string]string{
