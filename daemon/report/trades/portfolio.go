@@ -140,16 +140,27 @@ func (p *Portfolio) Print(out io.Writer) error {
 		if part.RealizedPnL != nil {
 			total = (&List{Quote: part.Agents[0].Quote, RealizedPnL: *part.RealizedPnL, Fees: *part.Fees}).sums(money)
 		}
-		label := "total"
-		if p.mixesModes() {
-			label += " " + line(status.Mode(part.Agents[0].Mode))
-		}
 		if len(p.Unread) > 0 && part.RealizedPnL != nil {
 			total += " (without " + line(strings.Join(p.Unread, ", ")) + ")"
 		}
-		fmt.Fprintf(w, "%s\t%s\n", label, total)
+		fmt.Fprintf(w, "%s\t%s\n", p.totalLabel(part), total)
 	}
 	return w.Flush()
+}
+
+// totalLabel names the total of one of the parts by what sets that part apart from the others.
+func (p *Portfolio) totalLabel(part *Portfolio) string {
+	label := "total"
+	if p.mixesModes() {
+		label += " " + line(status.Mode(part.Agents[0].Mode))
+	}
+	switch {
+	case !slices.ContainsFunc(p.Agents, func(l *List) bool { return l.Quote != p.Agents[0].Quote }):
+		return label
+	case part.Agents[0].Quote == "":
+		return label + " without a market"
+	}
+	return label + " in " + line(part.Agents[0].Quote)
 }
 
 // parts returns a portfolio for each mode and quote currency, or only a if all agents are unread.

@@ -24,7 +24,9 @@ func TestPortfolioIsMergedByTimeAndItsTotalIsKnownOnlyIfAllAre(t *testing.T) {
 		`sol +unknown\ntotal .* 20.00 USD.*\(without sol\)`: trades.Merge([]*trades.List{btc, eth}, "sol"),
 
 		`sol +unknown\ntotal +unknown`: trades.Merge(nil, "sol"),
-		`total .* EUR\ntotal .* USD`:   trades.Merge([]*trades.List{btc, {Quote: "EUR"}}),
+
+		`total in EUR .* EUR\ntotal in USD .* USD`: trades.Merge([]*trades.List{btc, {Quote: "EUR"}}),
+		`total without a market .*\ntotal in USD `: trades.Merge([]*trades.List{btc, {Name: "first"}}),
 	} {
 		var out strings.Builder
 		if err := portfolio.Print(&out); err != nil || !regexp.MustCompile(want).MatchString(out.String()) {
