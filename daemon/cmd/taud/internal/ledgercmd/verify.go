@@ -113,6 +113,10 @@ func printVerified(w io.Writer, r ledger.VerifyResult, asJSON bool) error {
 	}
 	if len(r.Matches) == 0 {
 		p.Linef("unsigned  %d records lack a verified signature", r.Unsigned)
+		if r.Unsigned > 0 {
+			p.Linef("          A running agent signs at intervals, so that is normal for its newest records.")
+			p.Linef("          To verify them, pass a head that you trust, such as its status, with --checkpoint.")
+		}
 	} else if newer := r.Head.Size - longestMatch(r.Matches).Size; newer > 0 {
 		p.Linef("newer     %d records were added after your newest checkpoint", newer)
 	}
