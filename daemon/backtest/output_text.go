@@ -71,9 +71,9 @@ func (s *Summary) printTrades(w io.Writer) {
 			own.price(t.Entry), own.price(t.Exit), s.gain(t.Net), change(t.Return), t.Reason)
 	}
 	if from > 0 && s.Agent != "" {
-		fmt.Fprintf(w, "  taud trades lists all %d trades\n", len(s.Trades))
+		fmt.Fprintf(w, "  taud trades lists all %s trades\n", explain.Count(len(s.Trades)))
 	} else if from > 0 {
-		fmt.Fprintf(w, "  to see all %d trades, add --html FILE or --json\n", len(s.Trades))
+		fmt.Fprintf(w, "  to see all %s trades, add --html FILE or --json\n", explain.Count(len(s.Trades)))
 	}
 }
 
@@ -124,7 +124,7 @@ func (s *Summary) printRun(w io.Writer) {
 		row("", "%d released manually", s.Releases)
 	}
 	if a := s.Strategy; a != nil && a.Missing > 0 {
-		row("strategy", "%d requests, %d without a response", a.Requests, a.Missing)
+		row("strategy", "%s requests, %s without a response", explain.Count(a.Requests), explain.Count(a.Missing))
 		row("", "the first one because %s", a.Why)
 	}
 	if s.Ledger != nil {
@@ -143,16 +143,16 @@ func (s *Summary) printFigures(w io.Writer) {
 		row("ended early", "%s; use --release-after to continue", s.Ended)
 	}
 	row("period", "%s", s.describePeriod())
-	row("trades", "%d closed, %d won", len(s.Trades), s.Won)
+	row("trades", "%s closed, %s won", explain.Count(len(s.Trades)), explain.Count(s.Won))
 	if s.RejectedOrders > 0 {
-		row("orders", "%d filled, %d rejected", s.Buys+s.Sells, s.RejectedOrders)
+		row("orders", "%s filled, %s rejected", explain.Count(s.Buys+s.Sells), explain.Count(s.RejectedOrders))
 	}
 	for i, e := range s.Exits {
-		row(first(i, "  exits"), "%s: %d closed, %d won, net %s",
-			trades.ExitLabel(e.Reason), e.Trades, e.Won, s.gain(e.Net))
+		row(first(i, "  exits"), "%s: %s closed, %s won, net %s",
+			trades.ExitLabel(e.Reason), explain.Count(e.Trades), explain.Count(e.Won), s.gain(e.Net))
 	}
 	for i, m := range s.MissedEntries {
-		row(first(i, "skipped buys"), "%d (%s)", m.Signals, m.Reason)
+		row(first(i, "skipped buys"), "%s (%s)", explain.Count(m.Signals), m.Reason)
 	}
 	if s.OpenQty > 0 {
 		row("open position", "%s", s.describePosition())
@@ -216,7 +216,8 @@ func (s *Summary) keyFigures() []figure {
 		{Name: "max drawdown", Value: percent(s.MaxDrawdownBps),
 			Detail: "at most " + s.money(s.MaxDrawdown) + "; buy and hold " + fall(s.BuyAndHold.MaxDrawdown)},
 		sharpe,
-		figureOf("win rate", st.WinRate, rate, fmt.Sprintf("%d of %d trades", s.Won, len(s.Trades)), noTrade),
+		figureOf("win rate", st.WinRate, rate,
+			explain.Count(s.Won)+" of "+explain.Count(len(s.Trades))+" trades", noTrade),
 	}
 }
 
@@ -309,7 +310,7 @@ func (s *Summary) describeData() string {
 	// Show the candles' open times. FirstMS and LastMS are their close times.
 	begin := s.Data.FirstMS - s.Data.SpacingMS
 	end := s.Data.LastMS - s.Data.SpacingMS
-	return fmt.Sprintf("%d %s, %s to %s UTC", s.Data.Rows, kind, s.clock(begin), s.clock(end))
+	return fmt.Sprintf("%s %s, %s to %s UTC", explain.Count(s.Data.Rows), kind, s.clock(begin), s.clock(end))
 }
 
 func (s *Summary) describePeriod() string {

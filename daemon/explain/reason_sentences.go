@@ -164,8 +164,12 @@ func Ticks(n uint64) string {
 	if n == 1 {
 		return "1 tick"
 	}
-	return fmt.Sprintf("%d ticks", n)
+	return Count(n) + " ticks"
 }
+
+// Count formats a number of things for display, such as "2,020". It is not for a number that the
+// user may pass to a command, such as that of a tick or the size of a ledger.
+func Count[N int | int64 | uint64](n N) string { return Amount(fmt.Sprint(n)) }
 
 // Amount rounds a decimal for display, such as "9,598.22". Any other text is returned as is.
 func Amount(decimal string) string { return format(decimal, amount) }

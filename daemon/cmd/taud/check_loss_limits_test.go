@@ -24,6 +24,7 @@ risk: {maxLossPerDay: 30, maxTotalLoss: 150, maxDrawdownBps: 1000}`
 		{"risk: {stopLossBps: 300}", "can lose up to all 459.88, in spite of the daily loss limit of 30\n"},
 		{"risk: {stopLossBps: 300}", "invested        at most 459.88 at once, of a capital of 1,000; your loss limits"},
 		{"risk: {stopLossBps: 300}", "would use up the total loss limit in 20 trades, at 7.36 each"},
+		{"risk: {stopLossBps: 300, maxTotalLoss: 14865}", "would use up the total loss limit in 2,020 trades"},
 		{"economics: {tradeShareBps: null, tradeQuantity: '0.01'}", " at today's price, of a capital of 1,000\n"},
 		{"", "in a crash      if the price falls to 0, you lose all 29.70\n"},
 		{"risk: {stopLossBps: 300}\neconomics: {tradeShareBps: 1000}", "about 99.01, whose worst case of 6.46 fits"},

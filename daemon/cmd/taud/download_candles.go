@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
 	"github.com/taudaemon/taudaemon/daemon/market/listing"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
@@ -239,8 +240,8 @@ func printDownload(c *cobra.Command, file *exchange.File, err error) error {
 	}
 	p := terminal.NewPrinter(c.OutOrStdout())
 	date := func(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04") }
-	p.Linef("%s has %d candles from %s to %s UTC; %d are new",
-		file.Path, file.Count, date(file.First), date(file.Last), file.Added)
+	p.Linef("%s has %s candles from %s to %s UTC; %s are new",
+		file.Path, explain.Count(file.Count), date(file.First), date(file.Last), explain.Count(file.Added))
 	if err != nil {
 		return fmt.Errorf("%w; run the command again to continue", err)
 	}

@@ -268,8 +268,8 @@ func roundTrip(c *config.Config, full fixed.Value) []string {
 	if fees <= 0 || !c.Params.Budget.IsSet() {
 		return []string{text}
 	}
-	return []string{text, fmt.Sprintf("fees alone would use up the total loss limit in %d trades, at %s each",
-		int64(c.Params.Budget.Total/fees), UnitsOf(c).Money(fees.String()))}
+	return []string{text, fmt.Sprintf("fees alone would use up the total loss limit in %s trades, at %s each",
+		explain.Count(int64(c.Params.Budget.Total/fees)), UnitsOf(c).Money(fees.String()))}
 }
 
 // specLines says where each of the nine specs comes from, and which engine runs them.
