@@ -104,9 +104,9 @@ func OfPolicy(policy *v1alpha1.RiskPolicy, agents []v1alpha1.TauDaemon, now time
 		losses = append(losses, f.Losses)
 	}
 	s.PolicyFigures = v1alpha1.PolicyFigures{
-		Exposure: sum(exposure),
-		PnL:      sum(pnl),
-		PnLToday: sum(today),
+		Exposure: rounded(sum(exposure)),
+		PnL:      rounded(sum(pnl)),
+		PnLToday: rounded(sum(today)),
 		Losses:   sumLosses(losses),
 	}
 
