@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/witness"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
@@ -104,9 +105,17 @@ func haltCause(r *v1alpha1.Report) string {
 	return ""
 }
 
+// stopped: the daemon has shut down. Unless its pod is terminating, the daemon starts again there.
 func stopped(v view) (string, string, bool) {
-	r := v.o.ReportState.Current()
-	return plan.ReasonStopped, "the daemon has shut down cleanly", r != nil && r.Phase == v1alpha1.PhaseStopped
+	switch r := v.o.ReportState.Current(); {
+	case r == nil || r.Phase != v1alpha1.PhaseStopped:
+		return "", "", false
+	case v.o.Pod.DeletionTimestamp != nil:
+		return plan.ReasonStopped, "the daemon has shut down cleanly, because its pod is being deleted", true
+	case r.Reason == string(reason.EditWaits):
+		return plan.ReasonStopped, "the daemon restarts to apply the edit that waited for the end of its trade", true
+	}
+	return plan.ReasonStopped, "the daemon has shut down cleanly, and starts again in the same pod", true
 }
 
 func ledgerRejected(v view) (string, string, bool) {

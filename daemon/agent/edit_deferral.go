@@ -215,6 +215,7 @@ func (d *daemon) startOverWhenFlat(active settings) loop.Observer {
 		}
 		d.log.Info("the agent is flat: starting over with the new configuration")
 		d.notifier.AppliesEdit()
+		d.appliesEdit = true
 		d.stopLoop(errRestart)
 	}}
 }

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -12,7 +13,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/specs"
 )
@@ -84,5 +89,34 @@ func TestBuiltInSignalNeverSellsAnotherStrategysPosition(t *testing.T) {
 	}
 	if _, _, err := h.run(8, func() {}); err != nil || countRecords(h.dir, `"side":"buy","result"`) == 1 {
 		t.Errorf("once flat: want a buy by the built-in signal, got none and %v", err)
+	}
+}
+
+// releaseRecorder keeps the report with which a daemon releases its Lease.
+type releaseRecorder struct {
+	lease.Leadership
+	last v1alpha1.Report
+}
+
+func (r *releaseRecorder) Release(ctx context.Context, last v1alpha1.Report) error {
+	r.last = last
+	return r.Leadership.Release(ctx, last)
+}
+
+func TestRestartForAnEditIsInTheLastReport(t *testing.T) {
+	d := podDaemon(t, folder(t), newLease(nil))
+	l, err := d.start(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	recorder := &releaseRecorder{Leadership: d.leadership}
+	d.leadership = recorder
+	d.stopLoop = func(error) {}
+	d.startOverWhenFlat(settings{waiting: []string{builtInSignal}}).Tick(&loop.TickEvent{RunStatus: l.Status()})
+	if err := d.end(t.Context(), l, nil); err != nil {
+		t.Fatal(err)
+	}
+	if got := recorder.last; got.Phase != v1alpha1.PhaseStopped || got.Reason != string(reason.EditWaits) {
+		t.Errorf("want Stopped with the reason EditWaits, got %s with %q", got.Phase, got.Reason)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -132,6 +133,9 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	last.Retrying = false
 	if l != nil {
 		last = d.reporter.Report(l.Status(), v1alpha1.PhaseStopped)
+	}
+	if d.appliesEdit {
+		last.Reason = string(reason.EditWaits)
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()

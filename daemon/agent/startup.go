@@ -78,6 +78,8 @@ type daemon struct {
 	closers closers
 	// stopLoop shuts the loop down gracefully.
 	stopLoop context.CancelCauseFunc
+	// appliesEdit is set by the loop's goroutine when it stops the loop for an edit that waited.
+	appliesEdit bool
 	// lastWait is the reason for waiting that startup logged last.
 	lastWait string
 	// announced is the last argument of announce.
