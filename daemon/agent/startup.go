@@ -146,6 +146,7 @@ func Run(ctx context.Context, o Options) error {
 		err := run(ctx, &o)
 		held = d.stateFolder
 		if !errors.Is(err, errRestart) {
+			d.recordFailure(err)
 			return err
 		}
 		retried = d.retried

@@ -6,7 +6,9 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent/rehearsal"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
+	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 	"github.com/taudaemon/taudaemon/daemon/sys/durable"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
@@ -63,6 +65,7 @@ func (onHost) occupy(d *daemon, manifest string) error {
 		logging.Warn(d.log, w)
 	}
 	own.Daemon.Manifest = state.Canonical(manifest)
+	own.Daemon.Failure = ""
 	d.record()
 	return nil
 }
@@ -116,6 +119,20 @@ func (d *daemon) keepManifest(text []byte) {
 	err := bounded.Run(path, bounded.FileTime, func() error { return durable.Replace(path, text) })
 	if err != nil {
 		d.log.Error(err, "the manifest was not saved, so flatten this agent before you edit its file")
+	}
+}
+
+// recordFailure saves the error that ends the daemon, for taud status. err may be nil. A halt that the
+// ledger records is left out, because taud status reads it there, and knows when it is over.
+func (d *daemon) recordFailure(err error) {
+	own := d.stateFolder.agent
+	if own == nil || err == nil || haltReason(err) == fault.HaltOrdered {
+		return
+	}
+	const longest = 1024 // bytes
+	own.Daemon.Failure = clip.Bytes(err.Error(), longest)
+	if err := bounded.Run(own.Dir, bounded.FileTime, own.Record); err != nil {
+		d.log.Error(err, "the daemon could not record why it ended, so taud status will not show that")
 	}
 }
 

@@ -49,6 +49,9 @@ type Daemon struct {
 	InboxPath string `json:"inboxPath,omitempty"`
 	// TokenFile is the path of the inbox's token.
 	TokenFile string `json:"tokenFile,omitempty"`
+	// Failure is the error with which the daemon ended. It is "" while the daemon runs, after a clean
+	// stop, and if the daemon was killed or could not write this record.
+	Failure string `json:"failure,omitempty"`
 }
 
 // Find returns the agent with the name, mode and market in id, with its paths on machine m.

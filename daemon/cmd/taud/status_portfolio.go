@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -80,6 +81,14 @@ func showPortfolio(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) e
 	return errors.Join(err, p.Err(), notReady)
 }
 
+// lastRun returns sentences on how a stopped agent's last daemon ended, and on what it held.
+func lastRun(of *state.Agent) string {
+	if failure := of.Daemon.Failure; failure != "" {
+		return "Its last run ended with an error (" + strings.ReplaceAll(failure, "\n", "; ") + "). " + lastHeld(of)
+	}
+	return lastHeld(of)
+}
+
 // lastHeld returns a sentence on the position with which a stopped agent's ledger ends.
 func lastHeld(of *state.Agent) string {
 	head, err := replay.Head(of.LedgerDir)
@@ -125,7 +134,7 @@ func statusOf(ctx context.Context, a *cli.AgentFlags, of *state.Agent) report.St
 		return s
 	case errors.Is(err, cli.ErrNotRunning):
 		//nolint:contextcheck // it reads only local files
-		none.NotReady = status.NotReady{Code: status.Stopped, Detail: err.Error() + ". " + lastHeld(of)}
+		none.NotReady = status.NotReady{Code: status.Stopped, Detail: err.Error() + ". " + lastRun(of)}
 	default:
 		none.NotReady = status.NotReady{Code: status.NoStatus, Detail: err.Error()}
 	}

@@ -38,6 +38,14 @@ eth: no daemon is running. It has no ledger here.
 	}
 }
 
+func TestStatusOfAStoppedAgentGivesItsLastError(t *testing.T) {
+	failed := &state.Agent{LedgerDir: t.TempDir(), Daemon: state.Daemon{Failure: "no space\nno route"}}
+	const want = "Its last run ended with an error (no space; no route). It has no ledger here."
+	if got := lastRun(failed); got != want {
+		t.Errorf("want %q, got %q", want, got)
+	}
+}
+
 func TestStatusClaimsNoPositionOfALedgerThatHasNotTakenOver(t *testing.T) {
 	held := agenttest.New(t)
 	held.Start()
