@@ -74,10 +74,13 @@ func Report(w io.Writer, name string, s *Summary) error {
 		Style                                   template.CSS
 		Charts                                  template.HTML
 		Script                                  template.JS
+		HasEntryWhy, HasExitWhy                 bool
 	}{
 		s, name, s.headline(), s.describeData() + "; measured from " + s.describePeriod(),
 		chart.Policy(style, script), data, s.tiles(), append(s.budgetFigures(), s.otherFigures()...),
 		s.years(), template.CSS(style), template.HTML(panes), template.JS(script),
+		slices.ContainsFunc(s.Trades, func(t trades.Trade) bool { return t.EntryWhy != "" }),
+		slices.ContainsFunc(s.Trades, func(t trades.Trade) bool { return t.ExitWhy != "" }),
 	})
 }
 

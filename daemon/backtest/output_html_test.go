@@ -32,6 +32,7 @@ func TestReportShowsEveryPartAndEscapesText(t *testing.T) {
 	s.Burned = val("0.25")
 	s.Quarantines = []backtest.Quarantines{{Reason: "OracleStale", Incidents: 5, Ticks: 6}}
 	s.Trades[0].Reason = markup
+	s.Trades[0].EntryWhy = markup
 	s.Trades[0].Forced = true
 	s.Trades[0].Burned = s.Burned
 
@@ -42,6 +43,9 @@ func TestReportShowsEveryPartAndEscapesText(t *testing.T) {
 	if strings.Contains(page.String(), markup) {
 		t.Errorf("expected %s to be escaped, found it in the page", markup)
 	}
+	if strings.Contains(page.String(), "strategy at exit") {
+		t.Error("expected no column for the reasons that the strategy never gave, found one")
+	}
 	if strings.Contains(page.String(), "unsafe-") {
 		t.Error("expected a policy of hashes, found one that allows unsafe sources")
 	}
@@ -49,7 +53,7 @@ func TestReportShowsEveryPartAndEscapesText(t *testing.T) {
 		"<h1>&lt;img src=x&gt;: backtest", "Ended early", "1.5 still open, 4 orders rejected",
 		"5 because too few price sources agreed (6 ticks)",
 		"2 quarantines", "3 requests, 1 without a response", "forced</span>", "<td>0.25",
-		s.Ledger.Head,
+		s.Ledger.Head, "strategy at entry",
 		"<dt>Sharpe</dt><dd class=\"\">n/a<small>less than a day of data", "<dt>economics.capital</dt>", "<td>7</td>",
 		"Copyright (c) 2022 Leon Sorokin",
 	} {
