@@ -74,7 +74,29 @@ func moneyOf(s *report.Summary, now time.Time) *money {
 		own = cmp.Or(s.Agents[0].Report, own)
 	}
 	m.addLimits(u, losses, own, now)
+	if len(s.Agents) > 1 && m.Bars != nil {
+		m.showExceededLimits(u, s.Agents, now)
+	}
 	return m
+}
+
+// showExceededLimits replaces a summed bar with that of the market which is furthest beyond its own
+// limit, if there is one. In the sum, the room that the other markets have left would hide it.
+func (m *money) showExceededLimits(u explain.Units, rows []report.Row, now time.Time) {
+	var worst [2]float64
+	for i := range rows {
+		l, _ := lossesOf(&rows[i])
+		var own money
+		own.addLimits(u, l, &v1alpha1.Report{}, now)
+		used := [2]float64{rawPercent(l.LostInDay, l.MaxLossPerDay), rawPercent(l.LostInTotal, l.MaxTotalLoss)}
+		for k, b := range own.Bars {
+			if b.Level == status.LevelBad && used[k] > worst[k] {
+				worst[k] = used[k]
+				b.Name += " of " + cmp.Or(rows[i].Market, rows[i].Name)
+				m.Bars[k] = b
+			}
+		}
+	}
 }
 
 // addLimits adds the bars of the losses. own is the report of the only agent, and empty for several.
@@ -119,13 +141,16 @@ func lossesOf(row *report.Row) (*v1alpha1.LossReport, *v1alpha1.PositionReport) 
 }
 
 // percentOf returns a decimal as a percentage of another, from 0 to 100.
-func percentOf(part, whole string) float64 {
+func percentOf(part, whole string) float64 { return min(max(rawPercent(part, whole), 0), 100) }
+
+// rawPercent is percentOf without its bounds.
+func rawPercent(part, whole string) float64 {
 	p, _ := strconv.ParseFloat(part, 64) // 0 if it is malformed
 	w, _ := strconv.ParseFloat(whole, 64)
 	if w <= 0 {
 		return 0
 	}
-	return min(max(100*p/w, 0), 100)
+	return 100 * p / w
 }
 
 // positionFacts returns the result of an agent's open trade, the price, and the levels of that trade.

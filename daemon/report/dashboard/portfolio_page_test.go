@@ -153,3 +153,32 @@ func TestOpenTradeSaysWhenAndWhyItWasBought(t *testing.T) {
 		t.Errorf("want %q, got %q", want, got)
 	}
 }
+
+func TestOverviewShowsTheMarketThatIsFurthestBeyondItsLimit(t *testing.T) {
+	var all []report.Status
+	for _, m := range [][2]string{{"BTC/USD", "101"}, {"ETH/USD", "120"}, {"SOL/USD", "102"}, {"XRP/USD", "0"}} {
+		s := holding(0)
+		s.Market = m[0]
+		s.Report.Losses.LostInTotal = m[1]
+		all = append(all, s)
+	}
+	want := []bar{
+		{"Daily loss limit", "8 of 80 USD used", "", 10, 70},
+		{"Total loss limit of ETH/USD", "120 of 100 USD used", status.LevelBad, 100, 100},
+	}
+	if got := moneyOf(new(report.Summarize(all)), noon).Bars; !slices.Equal(got, want) {
+		t.Errorf("want %+v, got %+v", want, got)
+	}
+}
+
+func TestTradeTableShowsOnlyTheReasonOfTheSaleBelowSoldBy(t *testing.T) {
+	var table tradeTable
+	table.add(&trades.List{Rows: []trades.Trade{
+		{Status: trades.Closed, ExitMS: 1, EntryWhy: "it rises"},
+		{Status: trades.Closed, ExitMS: 2, EntryWhy: "it rises", ExitWhy: "it falls"},
+	}}, noon)
+	want := []string{"“it falls”", ""}
+	if got := []string{table.Rows[0].Note, table.Rows[1].Note}; !slices.Equal(got, want) {
+		t.Errorf("want %q, got %q", want, got)
+	}
+}

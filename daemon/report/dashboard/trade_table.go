@@ -34,7 +34,8 @@ type tradeRow struct {
 	Exit   string `json:"exit"`
 	By     string `json:"by"`
 	Result string `json:"result"`
-	// Note has the strategy's reasons in quotes, and what is unusual about the trade.
+	// Note stands below By. It has the strategy's reason for the sale in quotes, and what is
+	// unusual about the trade.
 	Note string `json:"note"`
 
 	ms int64
@@ -58,7 +59,7 @@ func (t *tradeTable) add(list *trades.List, now time.Time) {
 				Exit:   u.Bare(u.Price(trades.Price(sale.Exit))),
 				By:     cmp.Or(trades.ExitLabel(sale.Reason), string(sale.Status)),
 				Result: u.PnL(sale.Net.String()),
-				Note:   strings.TrimSpace(quoted(sale.EntryWhy) + quoted(sale.ExitWhy) + sale.Note),
+				Note:   strings.TrimSpace(quoted(sale.ExitWhy) + sale.Note),
 				ms:     sale.ExitMS,
 			})
 		}
