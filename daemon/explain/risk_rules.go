@@ -25,7 +25,9 @@ func Rule(v *rules.Verdict) string {
 	}
 	text := fmt.Sprintf("rule %s fired at %s%s", v.Name, minute(v.Since), because)
 	if v.Until != 0 {
-		text += " and lasts until " + minute(v.Until+59_999) // rounded up, so that the pause is over by then
+		// Until is the end of the rule's last timer, and a rule with several may end with an earlier
+		// one. It is rounded up, so that the pause is over by then.
+		text += " and lasts at most until " + minute(v.Until+59_999)
 	}
 	return text
 }

@@ -58,7 +58,7 @@ func TestRulesPauseIsShownFromTheSaleUntilItsEndWithoutATick(t *testing.T) {
 	t.Parallel()
 	a := stoppedOut(t, "risk: {rules: [{name: rest, when: stopped, for: 10m}]}")
 	a.Idle(9 * time.Minute)
-	if got := blockMessage(a.Agent, reason.OwnerRule); !strings.Contains(got, "lasts until 2023-11-14 22:25") {
+	if got := blockMessage(a.Agent, reason.OwnerRule); !strings.Contains(got, "lasts at most until 2023-11-14 22:25") {
 		t.Errorf("want a pause until 22:25, got %q", got)
 	}
 	a.Tick(1)

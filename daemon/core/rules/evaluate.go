@@ -58,7 +58,8 @@ type Verdict struct {
 	// Exit is true if the rule also orders an exit.
 	Exit bool `json:"exit,omitempty"`
 	// Since is when the rule began to fire, and Until is when its pause ends, in Unix milliseconds.
-	// Until is 0 if it has no pause, or while its condition is still true.
+	// Until is 0 if it has no pause, or while its condition is still true. With several running
+	// timers it is the end of the last one, and the rule may stop firing earlier.
 	Since int64 `json:"since,omitzero"`
 	Until int64 `json:"until,omitzero"`
 	// Blind is true if the rule cannot be evaluated: one of its windows reaches further back than

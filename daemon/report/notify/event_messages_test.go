@@ -303,7 +303,7 @@ func TestRuleIsAnnouncedByNameAndIsAProblemOnlyIfItIsBlind(t *testing.T) {
 	}
 	losses := rules.Verdict{Name: "two-losses", Until: 3_600_000}
 	const fired = "Not buying, because rule two-losses fired at 1970-01-01 00:00 UTC " +
-		"and lasts until 1970-01-01 01:00 UTC."
+		"and lasts at most until 1970-01-01 01:00 UTC."
 	decision := &core.Decision{Facts: core.Facts{Rules: []rules.Verdict{losses}}}
 	status := loop.RunStatus{State: &core.State{}}
 	r.Observer().Tick(&loop.TickEvent{Obs: &core.Observation{}, RunStatus: status, Decision: decision})
