@@ -15,7 +15,15 @@ import (
 )
 
 // playLong runs a script. A duration passes without a regular tick, and an unknown word is pushed and
-// gets a tick.
+// gets a tick. The other words are:
+//
+//	blind  the sources give no price
+//	down   the account can't be read
+//	thin   the venue cancels each order
+//	well   ends those three faults
+//	pause  the user pauses the agent
+//	back   the wall clock steps back by ten seconds
+//	crash  the agent crashes, starts again and ticks once
 func (a *pusher) playLong(script string) {
 	a.Wait = func() {}
 	words := map[string]func(){

@@ -216,7 +216,16 @@ func (r *scriptedRun) start() {
 	}
 }
 
-// do carries out one word of a script. A duration is the time until which the script waits.
+// do carries out one word of a script:
+//
+//	10m            waits until that time after midnight
+//	start, stop    starts the agent, or ends it as a crash does
+//	timer          makes the ticks follow a timer, and not the candles' close
+//	blocked        blocks buys, as a preflight that has not passed does
+//	interval=1h    sets tick.interval
+//	price=100      sets the price
+//	candles=STATE  serves candles with "up", fails with "failing", and otherwise serves none
+//	long=8s        sets the strategy's reply, here long, and the time that it takes, if any
 func (r *scriptedRun) do(word string) {
 	name, value, _ := strings.Cut(word, "=")
 	switch at, err := time.ParseDuration(word); {
@@ -259,7 +268,7 @@ func (r *scriptedRun) set(name, value string) {
 	}
 }
 
-// scripted is a case of runScripts. In the script, "long=8s" makes the strategy respond long after 8 s.
+// scripted is a case of runScripts. The words of its script are listed at scriptedRun.do.
 type scripted struct {
 	name, spec, script string
 	// want has the topics that are compared.

@@ -27,7 +27,16 @@ spec:
 // of 3 %.
 type limitEditor struct{ sourceEditor }
 
-// do carries out one word of a script. An edit applies at the next "restart".
+// do carries out one word of a script. An edit applies at the next "restart". Besides the words of
+// sourceEditor.do, it knows these:
+//
+//	stop=BPS       edits risk.stopLossBps
+//	drawdown=BPS   edits risk.maxDrawdownBps
+//	policy=SWITCH  adds limitPolicy to the file, with that position of the kill switch
+//	accept=LIMIT   sets --accept-limits, or removes that flag if LIMIT is empty
+//	price=1990     sets the price of ETH, and lets 15 seconds pass
+//	long           makes the strategy want to buy
+//	restart        restarts the agent, and lets 30 seconds pass
 func (e limitEditor) do(word string) {
 	switch verb, value, _ := strings.Cut(word, "="); verb {
 	case "stop":
@@ -52,6 +61,7 @@ func (e limitEditor) do(word string) {
 	}
 }
 
+// The words of the scripts are listed at limitEditor.do.
 func TestHolderOnAHostKeepsItsLimitsAfterAnEditInPercent(t *testing.T) {
 	const (
 		typo   = "price=1990 stop=3 restart holds "

@@ -32,7 +32,17 @@ func (e sourceEditor) serve(path string, whole fixed.Value) {
 	e.prices[path] = whole * fixed.One
 }
 
-// do carries out one word of a script.
+// do carries out one word of a script. PATH is the path of a price at the source b.example.
+//
+//	edit=PATH    restarts the agent with that source edited to read PATH
+//	move         makes the next edit also change the strategy's URL
+//	silence      stops the strategy from responding
+//	up=PATH      serves the price 2000 at PATH
+//	high=PATH    serves the price 60000 at PATH
+//	down=PATH    serves no price at PATH
+//	fall         lowers the price of ETH to 1900, which is below the stop
+//	holds, sold  fails the test unless the agent has a position, or has none
+//	45s          lets that time pass
 func (e sourceEditor) do(word string) {
 	switch verb, value, _ := strings.Cut(word, "="); verb {
 	case "edit":
@@ -60,6 +70,7 @@ func (e sourceEditor) do(word string) {
 	}
 }
 
+// The words of the scripts are listed at sourceEditor.do.
 func TestHolderOnAHostGoesBackFromEditedSourcesThatGiveNoPrice(t *testing.T) {
 	const (
 		typos  = "edit=typo 45s edit=typo 45s edit=other 45s holds "
