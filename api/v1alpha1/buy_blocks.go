@@ -79,7 +79,7 @@ func (r *Report) State() State {
 		return StateStalled
 	case r.needsFixFor(0), r.HasBlock(ReasonEngineStarting):
 		return StatePending
-	case r.HasBlock("Quarantined"):
+	case r.HasBlock(ReasonQuarantined):
 		return StateQuarantined
 	case r.Blocked().Kind == BlockPause:
 		return StatePaused

@@ -191,7 +191,7 @@ func quarantineMessage(td *v1alpha1.TauDaemon, r *v1alpha1.Report) string {
 // quarantineCause returns the daemon's wording, or the code's meaning if the report lacks it.
 func quarantineCause(r *v1alpha1.Report) string {
 	for _, b := range r.Blocks {
-		if b.Code == "Quarantined" && b.Message != "" {
+		if b.Code == string(reason.Quarantined) && b.Message != "" {
 			return b.Message
 		}
 	}

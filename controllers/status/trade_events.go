@@ -8,6 +8,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 // This file makes the Events about an agent's trading, in the daemon's words. Trades come from a
@@ -15,7 +16,7 @@ import (
 
 // reachedLimits are the limits that an agent uses up, the most lasting one first. The drawdown limit
 // is not among them, because it begins a quarantine.
-var reachedLimits = []string{"MaxTotalLoss", "MaxDailyLoss", "MaxTradesPerDay"}
+var reachedLimits = []string{string(reason.MaxTotalLoss), string(reason.MaxDailyLoss), string(reason.MaxTradesPerDay)}
 
 var tradeReasons = []string{v1alpha1.EventBought, v1alpha1.EventSold, v1alpha1.EventBurned, v1alpha1.EventWrittenOff}
 
@@ -36,9 +37,9 @@ func Trading(o *plan.Observed, next *v1alpha1.TauDaemonStatus) (events []Event) 
 	events = append(events, newSettingWarnings(r, o.PodDigest(), recorded)...)
 	before := o.TauDaemon.Status.Quarantine
 	if q := next.Quarantine; q != nil && (before == nil || before.Incident != q.Incident) {
-		message := blockNotice(r, "Quarantined", quarantineCause(r))
+		message := blockNotice(r, string(reason.Quarantined), quarantineCause(r))
 		message += " " + capitalized(quarantineEnd(o.TauDaemon, r.Quarantine)) + "."
-		events = append(events, Event{warning, "Quarantined", "Quarantine", message})
+		events = append(events, Event{warning, v1alpha1.ReasonQuarantined, "Quarantine", message})
 	}
 	i := slices.IndexFunc(reachedLimits, r.HasBlock)
 	switch {

@@ -92,7 +92,7 @@ func Transitions(name string, before, after *v1alpha1.TauDaemonStatus) []Event {
 		add(normal, "Suspended", "Suspend", ready.Message)
 	case v1alpha1.StatePaused:
 		if after.Quarantine == nil { // else the quarantine is the Event
-			add(warning, "Paused", "Pause", capitalized(ready.Message)+".")
+			add(warning, v1alpha1.ReasonPaused, "Pause", capitalized(ready.Message)+".")
 		}
 	case v1alpha1.StateRunning:
 		add(normal, "Running", "Run", "The agent is running.")

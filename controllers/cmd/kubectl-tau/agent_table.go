@@ -49,7 +49,7 @@ func list(out io.Writer, agents []*view, everywhere bool, width int, now time.Ti
 	}
 	for _, v := range agents {
 		name := listedName(v, everywhere)
-		note := reason(v, now)
+		note := explainState(v, now)
 		if verdict := judged(v, now).Verdict; verdict.Cause() != "" {
 			note = verdict.Cause() + " " + verdict.NextStep()
 		}

@@ -44,7 +44,7 @@ func whyCommand(p *plugin) *cobra.Command {
 					Name:  td.Name,
 					Tick:  uint64(v.report.Tick),
 					State: td.Status.State,
-					Why:   reason(v, time.Now()),
+					Why:   explainState(v, time.Now()),
 				})
 			}
 			if v.report.Decision == "" || td.Status.State != v1alpha1.StateRunning ||
