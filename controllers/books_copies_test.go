@@ -45,7 +45,7 @@ func TestBooksOutliveTheLeaseTheResourceAndTheVolumeLong(t *testing.T) {
 	report(11, "second")
 	w.expectWrites("a report with other books", toStatus)
 	report(12, "")
-	expect("after a report without room for them", "second", "second")
+	expect("after a report without books", "second", "second")
 	report(8, "rolled back")
 	expect("after a rejected head", "second", "second")
 	refreshPolicy()

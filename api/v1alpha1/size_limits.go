@@ -86,6 +86,15 @@ func checkSize(text []byte) error {
 	return nil
 }
 
+// CheckReportSize returns an error if an encoded Report is too large to decode. A hostile daemon could
+// otherwise send ten thousand empty blocks, each of which takes 32 times its size once it is decoded.
+func CheckReportSize(text []byte) error {
+	if len(text) > MaxReportBytes {
+		return fmt.Errorf("expected at most %d bytes, found %d", MaxReportBytes, len(text))
+	}
+	return checkSize(text)
+}
+
 // countEntries returns the number of array items and object members in compact JSON, at any depth.
 // Unlike the tokens of a json.Decoder, it allocates nothing.
 func countEntries(text []byte) (entries int) {

@@ -58,7 +58,7 @@ func firstProblem(v view, matches func(*plan.Tracked) bool) (reason, message str
 }
 
 // describe returns a problem in the words of the catalog. For a code that the catalog lacks, it returns the
-// daemon's words, or the code if the report had no room for them.
+// daemon's words, or else the code.
 // name and waitsFor are as for plan.Remedy.
 func describe(p *v1alpha1.Problem, name, waitsFor string) string {
 	row := fault.Of(p.Code)

@@ -47,7 +47,7 @@ func TestTradingRecordsEachEventOnce(t *testing.T) {
 		{name: "the limit returns", blocks: []v1alpha1.Block{limit}, want: []string{reached}},
 		{name: "a loss limit", blocks: []v1alpha1.Block{{Code: "MaxDailyLoss", Message: "m", Notice: "No buys."}},
 			want: []string{"Warning LimitReached No buys."}},
-		{name: "a worse limit, in a shortened report", blocks: []v1alpha1.Block{limit, {Code: "MaxTotalLoss"}},
+		{name: "a worse limit, without its texts", blocks: []v1alpha1.Block{limit, {Code: "MaxTotalLoss"}},
 			want: []string{"Warning LimitReached Not buying, because the limit MaxTotalLoss is reached."}},
 	} {
 		s := plantest.New(t)
@@ -128,8 +128,8 @@ func TestWarningsAboutTheSettingsHaveOneEventForEachEdit(t *testing.T) {
 	}{
 		{"the first report", "1", v1alpha1.PhaseRunning, warnings, event},
 		{"the next report", "1", v1alpha1.PhaseRunning, warnings, nil},
-		{"a report without room for them", "1", v1alpha1.PhaseRunning, nil, nil},
-		{"a report with room again", "1", v1alpha1.PhaseRunning, warnings, nil},
+		{"a report of 0.6.0 that leaves them out", "1", v1alpha1.PhaseRunning, nil, nil},
+		{"a report that has them again", "1", v1alpha1.PhaseRunning, warnings, nil},
 		{"a new pod repeats the earlier daemon's report", "2", v1alpha1.PhaseStopped, warnings, nil},
 		{"an edit that keeps the mistake", "2", v1alpha1.PhaseRunning, warnings, event},
 		{"an edit that corrects it", "3", v1alpha1.PhaseRunning, nil, nil},

@@ -382,7 +382,7 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 	d.startChart(ctx, proposer)
 	d.reporter = report.NewReporter(d.server, d.leadership, d.reportedLedger(), &recovered.State, d.log)
 	d.reporter.Specs = active.describeSpecs()
-	d.reporter.SettingWarnings = d.warnings
+	d.reporter.SettingWarnings = report.SettingWarnings(d.warnings)
 	d.reporter.Books = books
 	d.reporter.Unbooked = resumed.Unbooked
 	d.notifier.Resume(&recovered.State, recovered.Boot != nil && !recovered.ShutDown)

@@ -43,7 +43,7 @@ type Leadership interface {
 	// Publish replaces the pending report and counts as Progress. It never blocks. A change of
 	// phase, health, quarantine, acknowledgement or draining is sent immediately, and anything else
 	// at the report interval, but never more than one report per second. Publish fills in Version,
-	// PodUID, BootID and Epoch. The message of an oversized report is truncated.
+	// PodUID, BootID and Epoch.
 	Publish(v1alpha1.Report)
 	// Deleted blocks until the Lease is deleted or loses its owner, and then returns true. It
 	// returns false if ctx is done first. A stopping daemon uses it to find out whether its

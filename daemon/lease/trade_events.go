@@ -22,7 +22,7 @@ const (
 )
 
 // tradeEvents holds the trades that go onto the Lease with each renewal. They are not part of the
-// report, whose room the ledger's proof needs, and which the next daemon replaces.
+// report, which the next daemon replaces.
 type tradeEvents struct {
 	epoch int64
 

@@ -119,6 +119,15 @@ func sourcesReport(sources []Source) v1alpha1.SourcesReport {
 	return r
 }
 
+// SettingWarnings returns those of the warnings about the settings that a report carries. The daemon's
+// log has all of them.
+func SettingWarnings(all []string) (reported []string) {
+	for _, warning := range all[:min(len(all), v1alpha1.MaxSettingWarnings)] {
+		reported = append(reported, clip.Sentences(warning, v1alpha1.MaxLongTextBytes))
+	}
+	return reported
+}
+
 func clipped(text string) string { return clip.Sentences(text, reportedText) }
 
 // clippedPair truncates a text and its detail to reportedText bytes in total, of which a quarter is

@@ -15,7 +15,7 @@ func (a *Agent) addSpecs(t *table) {
 	case count == nil:
 		t.add("rule files", "unknown: the daemon has not reported them")
 	case int(*count) != len(s.RuleFiles):
-		t.add("rule files", fmt.Sprintf("%d in force, but the daemon's report had no space for the list", *count))
+		t.add("rule files", fmt.Sprintf("%d in force, which this version of the daemon does not list", *count))
 	case *count == 0 && a.Details:
 		t.add("rule files", "none")
 	}

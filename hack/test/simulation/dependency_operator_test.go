@@ -3,9 +3,11 @@ package simulation
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -110,4 +112,38 @@ func (v *operatorView) screen() statusScreen {
 		}
 	}
 	return s
+}
+
+// explanation is the part of a report that says what the agent does, and why.
+type explanation struct {
+	MS       int64
+	Decision string
+	Blocks   []v1alpha1.Block
+	Losses   *v1alpha1.LossReport
+}
+
+// advanceComparingReports advances by one reconcile, and checks that the Lease has the daemon's own
+// explanation. The Lease lags, so the daemon's status is read often enough to see each of its reports.
+func (r *dependencyRun) advanceComparingReports() error {
+	const step = 500 * time.Millisecond
+	own := map[int64]explanation{}
+	r.quote()
+	for range reconcileInterval / step {
+		r.sleep(step)
+		var s struct{ Report explanation }
+		if json.Unmarshal(r.callDaemon(http.MethodGet, pageAddress+"/statusz", ""), &s) == nil {
+			own[s.Report.MS] = s.Report
+		}
+	}
+	r.operator.reconcile(r.cluster.lease)
+
+	var sent explanation
+	check(json.Unmarshal([]byte(r.cluster.lease.Annotations[v1alpha1.AnnotationReport]), &sent))
+	want, seen := own[sent.MS]
+	r.logf("THE LEASE'S REPORT WAS SEEN IN THE STATUS: %t", seen)
+	if !seen { // The daemon is down, or replaced that report within one step.
+		return nil
+	}
+	diff := cmp.Diff(want, sent)
+	return expect(diff == "", "expected the daemon's own status on the Lease, found (-own +Lease):\n%s", diff)
 }

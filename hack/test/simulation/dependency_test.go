@@ -246,8 +246,13 @@ func (r *dependencyRun) breakAndRepair() error {
 		r.move(-700) // past the limit of the exchange stop
 	}
 	for at := reconcileInterval; at <= c.length+noticeTime; at += reconcileInterval {
-		r.advance(reconcileInterval)
-		if err := r.judgeAt(at); err != nil {
+		var cut error
+		if at == noticeTime {
+			cut = r.advanceComparingReports()
+		} else {
+			r.advance(reconcileInterval)
+		}
+		if err := cmp.Or(cut, r.judgeAt(at)); err != nil {
 			return fmt.Errorf("%v after the fault began: %w", at, err)
 		}
 		if at == faultChanges && c.fault.then != nil {
