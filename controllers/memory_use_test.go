@@ -14,6 +14,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -113,6 +114,71 @@ func TestHugeResourceTakesLittleOfTheCache(t *testing.T) {
 		}
 		runtime.KeepAlive(&cached)
 		runtime.KeepAlive(encoded)
+	}
+}
+
+// The daemon fills one text of its report after the other, because the status keeps some of each report.
+func TestHostileReportsKeepTheStatusSmall(t *testing.T) {
+	const most = 64 << 10
+	s := plantest.New(t)
+	honest, err := json.Marshal(s.Report)
+	if err != nil {
+		t.Fatal(err)
+	}
+	members := []string{
+		`"message":%q`, `"reason":%q`, `"decision":%q`, `"preflight":"PreflightWarning","preflightFindings":%q`,
+		`"position":{"quantity":"1","cost":%q}`, `"losses":{"maxTotalLoss":%q}`, `"specs":{"digest":%q}`,
+		`"exchangeStop":{"state":%q}`, `"unresolvedOrder":{"id":%q}`, `"verb":{"incident":"m1","leftOrder":%q}`,
+		`"quarantine":{"active":true,"incident":%q}`, `"buyRequest":{"id":%q}`, `"approval":{"response":%q}`,
+		`"policy":{"message":%q}`, `"archive":{"error":%q}`, `"sources":{"excluded":%q}`, `"settingWarnings":[%q]`,
+		`"healthy":false,"anomaly":{"code":%q}`, `"blocks":[{"kind":"Pause","code":%q}]`,
+		`"problems":[{"code":"A","since":"2026-01-01T00:00:00Z","detail":%q}]`,
+	}
+	largest := 0
+	for _, size := range []int{3500, v1alpha1.MaxReportBytes - len(honest) - 100} {
+		for _, phase := range []v1alpha1.Phase{v1alpha1.PhaseRunning, v1alpha1.PhaseHalted} {
+			for _, member := range members {
+				s.Encoded = fmt.Sprintf(`%s,"phase":%q,`+member+"}", honest[:len(honest)-1], phase,
+					strings.Repeat("A", size))
+				o := s.Observed()
+				s.TD.Status = *status.Compute(o, plan.Decide(o), status.Result{})
+				stored, _ := json.Marshal(s.TD.Status)
+				largest = max(largest, len(stored))
+				if len(stored) > most {
+					t.Errorf("%s: expected a status of at most %d bytes, found %d", member, most, len(stored))
+				}
+				if refused := validation.ValidateConditions(s.TD.Status.Conditions, nil); len(refused) > 0 {
+					t.Errorf("%s: expected valid conditions, found %.300v", member, refused)
+				}
+			}
+		}
+	}
+	t.Logf("the largest status has %d bytes", largest)
+}
+
+func TestListOfTinyEntriesIsNotDecoded(t *testing.T) {
+	const most = 256 << 10
+	for member, entry := range map[string]string{
+		`"blocks":[%s{}]`: "{},", `"problems":[%s{}]`: "{},", `"settingWarnings":[%s""]`: `"",`,
+		`"proof":{"hashes":[%s""]}`: `"",`, `"specs":{"ruleFiles":[%s{}]}`: "{},",
+	} {
+		o := plantest.New(t).Observed()
+		o.Lease.Annotations = map[string]string{
+			v1alpha1.AnnotationReport: fmt.Sprintf(`{"version":1,"phase":"Running",`+member+"}",
+				strings.Repeat(entry, 10_000)),
+			v1alpha1.AnnotationTrades: "[" + strings.Repeat("{},", 10_000) + "{}]",
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		o.ObserveReport()
+		new(trails).follow(o.Lease)
+		status.Trading(o, &v1alpha1.TauDaemonStatus{})
+		runtime.ReadMemStats(&after)
+		used := after.TotalAlloc - before.TotalAlloc
+		if used > most || o.ReportState.Verdict != plan.ReportUndecodable {
+			t.Errorf("%s: expected an undecodable report and at most %d bytes allocated, found %s and %d",
+				member, most, o.ReportState.Verdict, used)
+		}
 	}
 }
 

@@ -8,9 +8,13 @@ import (
 
 // The reasons of a TradeEvent.
 const (
-	EventBought     = "Bought"
-	EventSold       = "Sold"
-	EventBurned     = "Burned"
+	// EventBought (Normal): the agent has bought.
+	EventBought = "Bought"
+	// EventSold (Normal): the agent has sold. The message says why, and gives the result.
+	EventSold = "Sold"
+	// EventBurned (Normal): the agent has burned a share of a trade's profit.
+	EventBurned = "Burned"
+	// EventWrittenOff (Normal): the agent has removed coins from its position without selling them.
 	EventWrittenOff = "WrittenOff"
 )
 
@@ -32,12 +36,12 @@ type TradeEvent struct {
 // TradeEventsOf returns the TradeEvents in a Lease's annotations, oldest first. It returns none if
 // AnnotationTrades can't be decoded, because a damaged Event must not stop an agent.
 func TradeEventsOf(annotations map[string]string) []TradeEvent {
-	encoded := annotations[AnnotationTrades]
-	if encoded == "" {
+	encoded := []byte(annotations[AnnotationTrades])
+	if len(encoded) == 0 || checkSize(encoded) != nil {
 		return nil
 	}
 	var all []TradeEvent
-	if json.Unmarshal([]byte(encoded), &all) != nil {
+	if json.Unmarshal(encoded, &all) != nil {
 		return nil
 	}
 	return all[max(0, len(all)-MaxTradeEvents):]
