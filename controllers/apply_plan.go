@@ -141,7 +141,7 @@ func (a *applier) giveUp(context.Context) status.Result {
 	}
 	return status.Result{Events: []status.Event{{
 		Type:   corev1.EventTypeWarning,
-		Reason: "FlattenGaveUp",
+		Reason: status.EventFlattenGaveUp,
 		Action: "Stop",
 		Message: "the operator stops the agent without waiting any longer for a sale, because " + a.plan.GaveUp +
 			". Any unsold coins stay in the account",

@@ -144,7 +144,7 @@ func (a *applier) roll(ctx context.Context) status.Result {
 	}
 	return status.Result{Wrote: true, Events: []status.Event{{
 		Type:    corev1.EventTypeNormal,
-		Reason:  "Rolled",
+		Reason:  status.EventRolled,
 		Action:  "Roll",
 		Message: fmt.Sprintf("The operator is replacing the pod %s %s.", pod.Name, why),
 	}}}

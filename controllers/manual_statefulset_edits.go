@@ -40,9 +40,9 @@ func (a *applier) manualChanges(ctx context.Context) (done status.Result) {
 		})
 	}
 	if scaledManually(set) && a.observed.LiveReplicas() != a.plan.Replicas {
-		warn("ScaleReverted", "Scale", "StatefulSet %s was scaled by hand, and the operator is undoing that. To "+
-			"stop buying, run kubectl tau pause %s. To sell as well, run kubectl tau flatten %[2]s. To remove the "+
-			"pod, set spec.suspend to true")
+		warn(status.EventScaleReverted, "Scale", "StatefulSet %s was scaled by hand, and the operator is undoing "+
+			"that. To stop buying, run kubectl tau pause %s. To sell as well, run kubectl tau flatten %[2]s. To "+
+			"remove the pod, set spec.suspend to true")
 	}
 	if set.Spec.Template.Annotations[annotationRestartedAt] == "" {
 		return done
@@ -56,7 +56,7 @@ func (a *applier) manualChanges(ctx context.Context) (done status.Result) {
 		client.FieldOwner(FieldOwner), client.DisableReadYourWritesConsistency)
 	err = client.IgnoreNotFound(err)
 	if err == nil {
-		warn("RestartIgnored", "Restart",
+		warn(status.EventRestartIgnored, "Restart",
 			"kubectl rollout restart has no effect on StatefulSet %s. To restart the agent, run kubectl tau restart %s")
 	}
 	return status.Join(done, wrote(err, "remove annotation %s from StatefulSet %s", annotationRestartedAt, set.Name))

@@ -48,7 +48,7 @@ func (r *TauDaemonReconciler) claim(ctx context.Context, td *v1alpha1.TauDaemon)
 		}
 		if why := r.whyStillActive(ctx, td.Status.Operator); why != "" {
 			recordEvents(r.Recorder, td, []status.Event{{
-				Type: corev1.EventTypeWarning, Reason: "OtherOperator", Action: "Reconcile",
+				Type: corev1.EventTypeWarning, Reason: status.EventOtherOperator, Action: "Reconcile",
 				Message: fmt.Sprintf("two operators watch this agent. The one in namespace %s leaves it to "+
 					"the one in namespace %s, %s. "+
 					"Let only one of them watch namespace %s. If the operator in %[2]s is gone or no longer watches "+

@@ -34,6 +34,7 @@ generated=(
 	docs/reference/configuration.md
 	docs/reference/metrics.md
 	docs/reference/risk-policy-reference.md
+	docs/reference/status.md
 )
 
 work=$(mktemp -d)

@@ -15,7 +15,7 @@ const (
 	BlockTrade BlockKind = "Trade"
 )
 
-// ReasonEngineStarting is the code of the block that lasts while the Tau binary starts for the first time.
+// ReasonEngineStarting (Ready, CanBuy): the Tau binary is starting for the first time.
 const ReasonEngineStarting = "EngineStarting"
 
 // Block is one reason why an agent does not buy now.
@@ -24,12 +24,11 @@ type Block struct {
 	Code string    `json:"code"`
 	Kind BlockKind `json:"kind"`
 	// message describes the block, and remedy how it ends. detail may quote an exchange, a price
-	// source or a program. A report that is too long omits all three.
+	// source or a program.
 	Message string `json:"message,omitempty"`
 	Detail  string `json:"detail,omitempty"`
 	Remedy  string `json:"remedy,omitempty"`
-	// notice has the sentences with which the daemon announces a loss limit. It is omitted like the
-	// message, and for every other block.
+	// notice has the sentences with which the daemon announces a loss limit. Other blocks have none.
 	Notice string `json:"notice,omitempty"`
 }
 

@@ -5,25 +5,30 @@ import "time"
 // Condition types of a TauDaemon. Ready, Reconciling and Stalled follow kstatus, so GitOps tools
 // wait for the declared state, not for trading.
 const (
-	// ConditionReady: the agent runs as declared. A pause or a suspension does not change that.
+	// ConditionReady: the agent runs as its manifest asks. A pause, a quarantine or a suspension
+	// does not change that. If Ready is not True, its reason says what the agent waits for, or what
+	// you must correct.
 	ConditionReady = "Ready"
-	// ConditionReconciling: the operator is still converging on the spec. It is present only while
-	// True.
+	// ConditionReconciling: the operator is still applying the manifest. The condition is present
+	// only while it is True, and usually has the reason of Ready.
 	ConditionReconciling = "Reconciling"
-	// ConditionStalled: the operator cannot make progress without manual intervention. It is present
-	// only while True.
+	// ConditionStalled: the agent is Stalled or Halted, and needs you to act. The condition is
+	// present only while it is True, and has the reason of Ready.
 	ConditionStalled = "Stalled"
-	// ConditionUpToDate: the pod runs the current generation of the spec.
+	// ConditionUpToDate: the pod runs your latest edit, with the wanted version of the daemon. If
+	// an error in the manifest holds an edit back, the reason is that of Ready.
 	ConditionUpToDate = "UpToDate"
-	// ConditionHealthy: at the last reported tick all invariants held, with known balances, no stall
-	// and no anomaly. No quarantine waits for a manual release, and status.problems is empty.
+	// ConditionHealthy: the last tick had no fault, no quarantine waits for you, and
+	// status.problems is empty. If Healthy is False, its reason is usually the code of the fault,
+	// such as OracleStale.
 	ConditionHealthy = "Healthy"
 	// ConditionCanBuy: nothing blocks buys, except routine blocks such as an open position or a
 	// cooldown. Otherwise its reason is the code of the first block, and its message lists them
 	// all.
 	ConditionCanBuy = "CanBuy"
-	// ConditionLedgerConsistent: the reported ledger head is signed by the pinned key and proven
-	// consistent with the last witnessed head.
+	// ConditionLedgerConsistent: the ledger has this agent's signature, and no record that the
+	// operator has verified was changed or removed. If the check fails, the operator halts the
+	// agent.
 	ConditionLedgerConsistent = "LedgerConsistent"
 	// ConditionProtected: a stop order for the position is working at the exchange. It is present
 	// only with status.exchangeStop. While an order is open, its reason is that order's state.
@@ -36,76 +41,91 @@ const (
 	ConditionVolumeKept = "VolumeKept"
 )
 
-// Condition reasons that clients may wait for.
+// Condition reasons that clients may wait for. hack/reference copies their comments into the page about
+// the status. A reason belongs to Ready, unless its comment names other conditions in parentheses.
 const (
-	// ReasonReady: the agent runs as declared.
+	// ReasonReady: the agent runs as its manifest asks.
 	ReasonReady = "Ready"
-	// ReasonAnotherAccount: the API key in the Secret belongs to another account than the position, so the
-	// daemon can't sell.
+	// ReasonAnotherAccount (Ready, Healthy): the API key in the Secret belongs to another account
+	// than the position, so the daemon can't sell.
 	ReasonAnotherAccount = "AnotherAccount"
-	// ReasonStrategyDown: the daemon runs, but its strategy's pod has failed, or the strategy has given
-	// no valid response for two minutes. Ready is False, unless only the exchange's candles are missing.
+	// ReasonStrategyDown (Ready, Healthy, CanBuy): the daemon runs, but its strategy's pod has
+	// failed, or the strategy has given no valid response for two minutes. Ready is False, unless
+	// only the exchange's candles are missing.
 	ReasonStrategyDown = "StrategyDown"
-	// ReasonWaitingForStrategy: the daemon runs, and its strategy's pod is not ready yet, or the
-	// strategy has yet to answer its first request.
+	// ReasonWaitingForStrategy (Ready, CanBuy): the daemon runs, and its strategy's pod is not
+	// ready yet, or the strategy has yet to answer its first request.
 	ReasonWaitingForStrategy = "WaitingForStrategy"
-	// ReasonSourceExcluded: Healthy is True, but only because the other price sources form a quorum.
+	// ReasonSourceExcluded (Healthy): a price source has failed, but enough other sources agree, so
+	// Healthy stays True.
 	ReasonSourceExcluded = "SourceExcluded"
-	// ReasonPaused: the state is Paused.
+	// ReasonPaused: a user or the RiskPolicy has forbidden buys.
 	ReasonPaused = "Paused"
-	// ReasonQuarantined: the state is Quarantined.
+	// ReasonQuarantined: the agent has stopped trading after a fault: see status.quarantine.
 	ReasonQuarantined = "Quarantined"
-	// ReasonHalted: the daemon refuses to tick.
+	// ReasonHalted: the daemon neither buys nor sells. The message says who has halted it, and what
+	// ends the halt.
 	ReasonHalted = "Halted"
-	// ReasonSuspended: scaled to zero on request.
+	// ReasonSuspended: the agent is stopped on request, and has no pod.
 	ReasonSuspended = "Suspended"
-	// ReasonFlattenIncomplete: the agent is stopped with Flatten, but no daemon has confirmed that
-	// nothing is held or open.
+	// ReasonFlattenIncomplete: the agent was stopped with onStop: Flatten, but no daemon has
+	// confirmed that the position is sold.
 	ReasonFlattenIncomplete = "FlattenIncomplete"
-	// ReasonManualReleaseRequired: the last tick had no anomaly, but a quarantine waits for the user.
+	// ReasonManualReleaseRequired (Healthy): the fault is over, but its quarantine lasts until you
+	// release the agent.
 	ReasonManualReleaseRequired = "ManualReleaseRequired"
-	// ReasonNoCandles: the strategy can't be asked, because the exchange's candles do not arrive.
+	// ReasonNoCandles (Healthy, CanBuy): the strategy can't be asked, because the exchange's
+	// candles do not arrive.
 	ReasonNoCandles = "NoCandles"
 	// ReasonNoReport: the pod has not reported yet.
 	ReasonNoReport = "NoReport"
-	// ReasonNoArchivedHead: the daemon reports only archived heads, and has none yet.
+	// ReasonNoArchivedHead (LedgerConsistent): the operator checks the ledger once its first
+	// records have reached the archive.
 	ReasonNoArchivedHead = "NoArchivedHead"
-	// ReasonStaleReport: the last report has expired.
+	// ReasonStaleReport: the daemon has stopped reporting to the operator.
 	ReasonStaleReport = "StaleReport"
-	// ReasonUndecodableReport: the report on the Lease cannot be decoded.
+	// ReasonUndecodableReport: the operator can't read the daemon's report. If the daemon is newer
+	// than the operator, upgrade the operator.
 	ReasonUndecodableReport = "UndecodableReport"
-	// ReasonNameTaken: a child's name is taken by an object that this resource does not own.
+	// ReasonNameTaken: an object that the agent needs already exists, and belongs to something
+	// else.
 	ReasonNameTaken = "NameTaken"
-	// ReasonAccountInUse: another Live resource trades on the same venue account.
+	// ReasonAccountInUse: another Live agent trades on the same exchange account.
 	ReasonAccountInUse = "AccountInUse"
-	// ReasonOnTrial: an edit is being tried in a separate pod, and the old pod still runs.
+	// ReasonOnTrial (Ready, UpToDate): an edit is being tried in a separate pod, and the old pod
+	// still runs.
 	ReasonOnTrial = "OnTrial"
-	// ReasonTrialFailed: an edit or a new version has failed its trial, and the old pod still runs.
+	// ReasonTrialFailed (Ready, UpToDate): an edit or a new version has failed its trial, and the
+	// old pod still runs.
 	ReasonTrialFailed = "TrialFailed"
-	// ReasonPodRejected: the daemon has no pod, because the API server rejects it.
+	// ReasonPodRejected (Ready, UpToDate): the daemon has no pod, because the API server rejects
+	// it.
 	ReasonPodRejected = "PodRejected"
 	// ReasonPodFailed: the pod keeps crashing, or has not come to run in time.
 	ReasonPodFailed = "PodFailed"
-	// ReasonInvalidConfig: the spec can't be decoded, or the configuration rendered from it failed
-	// validation in daemon/config.
+	// ReasonInvalidConfig (Ready, SpecsProven): a value in the manifest is invalid. The message
+	// names the field.
 	ReasonInvalidConfig = "InvalidConfig"
-	// ReasonProving: the proof of the user's specs has not ended yet.
+	// ReasonProving (Ready, UpToDate, SpecsProven): the proof of the user's specs has not ended
+	// yet.
 	ReasonProving = "Proving"
 	// ReasonSpecsNotProven: the proof of a Live agent's specs has ended without success.
 	ReasonSpecsNotProven = "SpecsNotProven"
-	// ReasonChangingMode: the agent is switching mode or market. A live position is sold first.
+	// ReasonChangingMode (Ready, UpToDate): the agent is switching mode or market. A live position
+	// is sold first.
 	ReasonChangingMode = "ChangingMode"
-	// ReasonRolling: the pod is being replaced.
+	// ReasonRolling (Ready, UpToDate): the pod is being replaced.
 	ReasonRolling = "Rolling"
-	// ReasonWaitingForPod: the pod is not running yet.
+	// ReasonWaitingForPod (Ready, UpToDate): the pod is not running yet.
 	ReasonWaitingForPod = "WaitingForPod"
-	// ReasonUpToDate: the pod runs the current spec.
+	// ReasonUpToDate (UpToDate): the pod runs the current spec.
 	ReasonUpToDate = "UpToDate"
-	// ReasonFlat: there is no position for an exchange stop to protect.
+	// ReasonFlat (Protected): there is no position for an exchange stop to protect.
 	ReasonFlat = "Flat"
-	// ReasonNoExchangeStop: a position is open, and has no stop order at the exchange.
+	// ReasonNoExchangeStop (Protected): a position is open, and has no stop order at the exchange.
 	ReasonNoExchangeStop = "NoExchangeStop"
-	// ReasonExchangeStopSkipped: a position is open, and does without an optional stop order.
+	// ReasonExchangeStopSkipped (Protected): a position is open without a stop order, which the
+	// agent's settings allow.
 	ReasonExchangeStopSkipped = "ExchangeStopSkipped"
 	// ReasonDeleting: the resource is being deleted.
 	ReasonDeleting = "Deleting"

@@ -14,8 +14,8 @@ const (
 	MaxProblems = 8
 )
 
-// ReasonMarketNotListed is the code of a problem: the venue, the source of the candles or too many price
-// sources lack the market. Package daemon/explain/fault has all codes.
+// ReasonMarketNotListed (Ready, Healthy, CanBuy): the venue, the source of the candles or too many
+// price sources lack the market.
 const ReasonMarketNotListed = "MarketNotListed"
 
 // Problem is one way in which a running daemon does not work. No decision depends on it.

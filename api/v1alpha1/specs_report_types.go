@@ -13,8 +13,8 @@ type SpecsReport struct {
 	// files, for example because it has an older version.
 	// +optional
 	RuleFileCount *int32 `json:"ruleFileCount,omitempty"`
-	// ruleFiles lists the rule files in force. The list is either complete or absent. It is absent
-	// while the daemon reports so many problems that its report has no space for the list.
+	// ruleFiles lists the rule files in force. The list is either complete or absent. Only a
+	// daemon of version 0.6.0 or earlier may leave it out.
 	// +listType=atomic
 	// +optional
 	RuleFiles []RuleFile `json:"ruleFiles,omitempty"`

@@ -10,52 +10,63 @@ const (
 	ReasonVolumeLost = "VolumeLost"
 	// ReasonNodeDeleted: the only node that could mount the volume was deleted.
 	ReasonNodeDeleted = "NodeDeleted"
-	// ReasonFailingOver: the daemon is silent, and a standby competes for the Lease.
+	// ReasonFailingOver: the daemon has stopped reporting, and a standby pod tries to take over.
 	ReasonFailingOver = "FailingOver"
-	// ReasonFailedOver: a standby has taken over, or may have.
+	// ReasonFailedOver (VolumeKept): a standby pod has taken over, or may have.
 	ReasonFailedOver = "FailedOver"
 	// ReasonFailoverLimit: the daemon is silent, and too many recent failovers prevent a standby.
 	ReasonFailoverLimit = "FailoverLimit"
-	// ReasonVolumeTooSmall: the volume cannot be expanded to the requested size.
+	// ReasonVolumeTooSmall (UpToDate): the volume cannot be expanded to the requested size.
 	ReasonVolumeTooSmall = "VolumeTooSmall"
-	// ReasonBudgetRejected: the API server rejects the PodDisruptionBudget, so a drain can evict a sole guard.
+	// ReasonBudgetRejected (UpToDate): the API server rejects the PodDisruptionBudget, so a drain
+	// can leave the position unguarded.
 	ReasonBudgetRejected = "BudgetRejected"
 	// ReasonNotAllowed: the spec needs an entry in one of the operator's allow lists.
 	ReasonNotAllowed = "NotAllowed"
-	// ReasonApplyRejected: the API server rejects a child.
+	// ReasonApplyRejected (Ready, UpToDate): the API server rejects an object that the agent needs,
+	// for example because of a quota.
 	ReasonApplyRejected = "ApplyRejected"
-	// ReasonWaitingForDeletion: children of an earlier resource of the name are being deleted.
+	// ReasonWaitingForDeletion: the objects of an earlier agent with the same name are still being
+	// deleted.
 	ReasonWaitingForDeletion = "WaitingForDeletion"
-	// ReasonFlattening: a stop waits until the position is sold.
+	// ReasonFlattening: a suspension waits until the position is sold.
 	ReasonFlattening = "Flattening"
 	// ReasonStopping: the pod is terminating.
 	ReasonStopping = "Stopping"
 	// ReasonStopped: the daemon has shut down gracefully.
 	ReasonStopped = "Stopped"
-	// ReasonWitnessed: the reported head is signed and extends the witnessed one.
+	// ReasonWitnessed (LedgerConsistent): the ledger is signed, and continues the records that the
+	// operator has verified.
 	ReasonWitnessed = "Witnessed"
-	// ReasonLeaseNotHeld: the daemon that reports does not hold the Lease.
+	// ReasonLeaseNotHeld: the daemon does not hold the Lease, the lock that lets only one daemon
+	// trade.
 	ReasonLeaseNotHeld = "LeaseNotHeld"
 	// ReasonWaitingForLease: the daemon has started, and waits until no earlier daemon can act.
 	ReasonWaitingForLease = "WaitingForLease"
-	// ReasonNoQuorum: the daemon has not had a quorum of fresh sources yet.
+	// ReasonNoQuorum: too few sources have had a fresh price since the daemon started.
 	ReasonNoQuorum = "NoQuorum"
-	// ReasonApplyFailed: the last apply failed and will be retried.
+	// ReasonApplyFailed (Reconciling, UpToDate): the operator could not update the agent's objects,
+	// and will try again.
 	ReasonApplyFailed = "ApplyFailed"
-	// ReasonBundled: the user's specs equal the bundled ones, which need no proof.
+	// ReasonBundled (SpecsProven): the user's specs equal the bundled ones, which need no proof.
 	ReasonBundled = "Bundled"
-	// ReasonAsReported: the condition reflects the daemon's last report.
+	// ReasonAsReported (Healthy, Protected): the daemon's last report has no more specific code.
+	// This is the usual reason of a healthy agent.
 	ReasonAsReported = "AsReported"
-	// ReasonHoldsPosition: an upgrade waits, because only the daemon guards a Live position.
+	// ReasonHoldsPosition (UpToDate): an upgrade waits, because only the daemon guards a Live
+	// position.
 	ReasonHoldsPosition = "HoldsPosition"
-	// ReasonWaitingForRolloutSlot: a new version of the daemon waits for a rollout slot.
+	// ReasonWaitingForRolloutSlot (UpToDate): a new version of the daemon waits, because the
+	// operator upgrades only a few agents at a time.
 	ReasonWaitingForRolloutSlot = "WaitingForRolloutSlot"
-	// ReasonUpdateStopped: another agent became unhealthy with the new version of the daemon.
+	// ReasonUpdateStopped (UpToDate): another agent became unhealthy with the new version of the
+	// daemon.
 	ReasonUpdateStopped = "UpdateStopped"
 	// ReasonOutdatedCRD: the cluster's CRD lacks fields of the status.
 	ReasonOutdatedCRD = "OutdatedCRD"
-	// ReasonUpdating: a new version of the daemon is rolling out, and has not been healthy yet.
+	// ReasonUpdating (UpToDate): a new version of the daemon is rolling out, and has not been
+	// healthy yet.
 	ReasonUpdating = "Updating"
-	// ReasonUpdateFailed: the agent became unhealthy with a new version of the daemon.
+	// ReasonUpdateFailed (UpToDate): the agent became unhealthy with a new version of the daemon.
 	ReasonUpdateFailed = "UpdateFailed"
 )

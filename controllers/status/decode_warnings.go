@@ -12,7 +12,7 @@ func Undecoded(u v1alpha1.Undecoded) []Event {
 	if u.Status == "" {
 		return nil
 	}
-	return []Event{{warning, "UndecodableStatus", "Observe",
+	return []Event{{warning, EventUndecodableStatus, "Observe",
 		u.Status + ". The operator keeps the rest of the status, and replaces that part"}}
 }
 

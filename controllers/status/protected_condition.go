@@ -11,9 +11,6 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// reasonStopLeft is the reason of the Events about a stop order that no daemon looks after.
-const reasonStopLeft = "ExchangeStopLeft"
-
 // protected returns the condition about the exchange stop that was last reported, which is not nil.
 // It is Unknown without a running daemon, and while the daemon can't read the order's status, because
 // the order may have been filled or cancelled since.
@@ -59,7 +56,7 @@ func stopLeft(before, after *v1alpha1.TauDaemonStatus) (Event, bool) {
 	if is == "" || is == cause(before) || after.Mode != v1alpha1.ModeLive {
 		return Event{}, false
 	}
-	return Event{corev1.EventTypeWarning, reasonStopLeft, "Stop",
+	return Event{corev1.EventTypeWarning, EventExchangeStopLeft, "Stop",
 		fmt.Sprintf("the agent is %s, but its stop-loss order stays at the exchange, and may still sell the "+
 			"position if the price falls to %s. If you want to sell manually, first cancel that order at the "+
 			"exchange. Its client order ID is %s", is, after.ExchangeStop.Trigger, after.ExchangeStop.OrderID)}, true
@@ -89,5 +86,5 @@ func Deleted(td *v1alpha1.TauDaemon) []Event {
 	}
 	message := fmt.Sprintf("the agent is deleted, but may have left %s unsold. %s. If you create the agent again "+
 		"under the same name, it takes the position back. %s", coins, stop, manually)
-	return []Event{{corev1.EventTypeWarning, "PositionLeft", "Delete", message}}
+	return []Event{{corev1.EventTypeWarning, EventPositionLeft, "Delete", message}}
 }

@@ -82,7 +82,7 @@ func TestProtectedIsTrueOnlyForAWorkingStopInACurrentReport(t *testing.T) {
 			}
 			named := 0
 			for _, e := range append(Transitions("eth", working, first), Transitions("eth", first, second)...) {
-				if e.Reason == reasonStopLeft && strings.Contains(e.Message, "falls to 1920.6") &&
+				if e.Reason == EventExchangeStopLeft && strings.Contains(e.Message, "falls to 1920.6") &&
 					strings.HasSuffix(e.Message, "ID is 3f9c") {
 					named++
 				}

@@ -181,7 +181,7 @@ func SwitchEvent(before, after *v1alpha1.RiskPolicyStatus) *Event {
 	case "":
 		return &Event{
 			Type:    corev1.EventTypeNormal,
-			Reason:  "KillSwitchLifted",
+			Reason:  EventKillSwitchLifted,
 			Action:  "Lift",
 			Message: "the kill switch is lifted, and no longer blocks buys. It was set to " + switchName(before),
 		}
@@ -192,7 +192,7 @@ func SwitchEvent(before, after *v1alpha1.RiskPolicyStatus) *Event {
 	}
 	return &Event{
 		Type:    corev1.EventTypeWarning,
-		Reason:  "KillSwitchSet",
+		Reason:  EventKillSwitchSet,
 		Action:  "Set",
 		Message: "the kill switch is set to " + switchName(after) + ", so the agents under this policy " + effect,
 	}

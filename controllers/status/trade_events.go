@@ -39,14 +39,14 @@ func Trading(o *plan.Observed, next *v1alpha1.TauDaemonStatus) (events []Event) 
 	if q := next.Quarantine; q != nil && (before == nil || before.Incident != q.Incident) {
 		message := blockNotice(r, string(reason.Quarantined), quarantineCause(r))
 		message += " " + capitalized(quarantineEnd(o.TauDaemon, r.Quarantine)) + "."
-		events = append(events, Event{warning, v1alpha1.ReasonQuarantined, "Quarantine", message})
+		events = append(events, Event{warning, EventQuarantined, "Quarantine", message})
 	}
 	i := slices.IndexFunc(reachedLimits, r.HasBlock)
 	switch {
 	case i >= 0 && recorded.Limit != reachedLimits[i]:
 		recorded.Limit = reachedLimits[i]
 		message := blockNotice(r, recorded.Limit, "the limit "+recorded.Limit+" is reached")
-		events = append(events, Event{warning, "LimitReached", "BlockBuys", message})
+		events = append(events, Event{warning, EventLimitReached, "BlockBuys", message})
 	case r.Ticked() && r.Blocked().Code == "": // Another block, such as stale prices, can hide a limit.
 		recorded.Limit = ""
 	}
@@ -84,7 +84,7 @@ func newBuyRequest(td *v1alpha1.TauDaemon, r *v1alpha1.BuyRequest, recorded *v1a
 		"kubectl tau approve %s %s. To see its terms and the strategy's reason first, run kubectl tau status %[4]s.",
 		plan.Coins(td, r.Quantity), plan.Price(td, r.Price), r.Expires.UTC().Format("2 Jan 15:04:05 UTC"),
 		td.Name, r.ID)
-	return []Event{{normal, "ApprovalRequested", "AwaitApproval", message}}
+	return []Event{{normal, EventApprovalRequested, "AwaitApproval", message}}
 }
 
 // newSettingWarnings returns one Event with the daemon's warnings about its settings, unless the
@@ -100,11 +100,11 @@ func newSettingWarnings(r *v1alpha1.Report, template string, recorded *v1alpha1.
 	}
 	recorded.SettingWarnings = template
 	message := "The agent runs, but may not trade as you expect. " + strings.Join(r.SettingWarnings, ". ") + "."
-	return []Event{{warning, "SettingWarning", "CheckSettings", message}}
+	return []Event{{warning, EventSettingWarning, "CheckSettings", message}}
 }
 
 // blockNotice returns the daemon's sentences about a block. A report lacks them before the first tick,
-// and if it was shortened. The clause cause then stands in.
+// and a daemon of version 0.6.0 may leave them out. The clause cause then stands in.
 func blockNotice(r *v1alpha1.Report, code, cause string) string {
 	b := v1alpha1.Block{Message: cause}
 	for _, reported := range r.Blocks {

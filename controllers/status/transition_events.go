@@ -60,11 +60,11 @@ func Transitions(name string, before, after *v1alpha1.TauDaemonStatus) []Event {
 		add(updateWaits[is.Reason], is.Reason, "Update", is.Message)
 	}
 	if before.RejectedHead != nil && after.RejectedHead == nil {
-		add(normal, "LedgerAccepted", "Witness", "The agent was halted after a check found that "+
+		add(normal, EventLedgerAccepted, "Witness", "The agent was halted after a check found that "+
 			ledgerFault(before.RejectedHead.Reason)+". That has been resolved, so this halt ends.")
 	}
 	if before.Quarantine != nil && after.Quarantine == nil && after.Position != nil { // else another ledger begins
-		add(normal, "Released", "Release", "The quarantine has ended, and no longer blocks buys.")
+		add(normal, EventReleased, "Release", "The quarantine has ended, and no longer blocks buys.")
 	}
 	if c, yes := became(v1alpha1.ConditionReady, metav1.ConditionUnknown); yes {
 		add(warning, c.Reason, "Observe", c.Message)
@@ -77,10 +77,10 @@ func Transitions(name string, before, after *v1alpha1.TauDaemonStatus) []Event {
 		notes = append(notes, e)
 	}
 	if epochOf(after) > epochOf(before) {
-		add(normal, "Booted", "Boot", "The daemon has started in the pod "+after.Daemon.Pod+".")
+		add(normal, EventBooted, "Boot", "The daemon has started in the pod "+after.Daemon.Pod+".")
 	}
 	if before.Mode != "" && before.Mode != after.Mode {
-		add(normal, "ModeChanged", "ChangeMode", fmt.Sprintf("the agent's mode has changed from %s to %s",
+		add(normal, EventModeChanged, "ChangeMode", fmt.Sprintf("the agent's mode has changed from %s to %s",
 			before.Mode, after.Mode))
 	}
 	ready := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionReady)
@@ -89,13 +89,13 @@ func Transitions(name string, before, after *v1alpha1.TauDaemonStatus) []Event {
 	}
 	switch after.State {
 	case v1alpha1.StateSuspended:
-		add(normal, "Suspended", "Suspend", ready.Message)
+		add(normal, EventSuspended, "Suspend", ready.Message)
 	case v1alpha1.StatePaused:
 		if after.Quarantine == nil { // else the quarantine is the Event
-			add(warning, v1alpha1.ReasonPaused, "Pause", capitalized(ready.Message)+".")
+			add(warning, EventPaused, "Pause", capitalized(ready.Message)+".")
 		}
 	case v1alpha1.StateRunning:
-		add(normal, "Running", "Run", "The agent is running.")
+		add(normal, EventRunning, "Run", "The agent is running.")
 	}
 	return notes
 }

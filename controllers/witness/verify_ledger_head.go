@@ -30,30 +30,32 @@ import (
 // is rejected.
 const MaxUnproven = 3
 
-// ReasonProofPending is the reason of a Verdict that is Unproven.
+// ReasonProofPending: the operator waits for the daemon's proof that the newest records continue
+// the earlier ones.
 const ReasonProofPending = "ProofPending"
 
 // The reasons for which a head is rejected, as in the condition LedgerConsistent.
 const (
-	// ReasonRollback: the ledger is shorter than it was, within one origin.
+	// ReasonRollback: the ledger is shorter than it was.
 	ReasonRollback = "LedgerRollback"
-	// ReasonForked: the ledger has another head than the witnessed one, at the same size.
+	// ReasonForked: the ledger has as many records as before, but other ones.
 	ReasonForked = "LedgerForked"
-	// ReasonProofInvalid: the proof does not show that the ledger begins with the witnessed
+	// ReasonProofInvalid: the daemon's proof does not show that the ledger begins with the verified
 	// records.
 	ReasonProofInvalid = "LedgerProofInvalid"
-	// ReasonProofMissing: the proof, the key or the signature is still missing after MaxUnproven
+	// ReasonProofMissing: the proof, the key or the signature is still missing after several
 	// reports.
 	ReasonProofMissing = "LedgerProofMissing"
-	// ReasonSignatureInvalid: the head is not signed by the key that it names.
+	// ReasonSignatureInvalid: the ledger's signature does not match the key that the daemon names.
 	ReasonSignatureInvalid = "LedgerSignatureInvalid"
-	// ReasonKeyChanged: a key other than the pinned one signed the head, without a rotation.
+	// ReasonKeyChanged: another key has signed the ledger, and the earlier key has not authorized
+	// that change.
 	ReasonKeyChanged = "LedgerKeyChanged"
-	// ReasonNewOrigin: the head is from another ledger, which the user has not accepted.
+	// ReasonNewOrigin: the daemon reports another ledger, which you have not accepted.
 	ReasonNewOrigin = "LedgerNewOrigin"
-	// ReasonMalformed: the head is malformed.
+	// ReasonMalformed: the reported size, hashes or key are malformed.
 	ReasonMalformed = "LedgerMalformed"
-	// ReasonAnchorUnreadable: the last witnessed head cannot be decoded.
+	// ReasonAnchorUnreadable: the operator can't read the last verified hashes on the volume claim.
 	ReasonAnchorUnreadable = "LedgerAnchorUnreadable"
 )
 

@@ -15,13 +15,15 @@ import (
 
 const manifestIntro = `This page lists the settings of a TauDaemon, the manifest of one agent. The same file serves a
 backtest, a host and a cluster. For a first manifest, see the [quick start](../start/quick-start.md).
+In a cluster, the operator also writes [a status](status.md).
 
 An *address* is 0x and 40 hex digits, in quotes. A *JSON path* begins with &#36;, such as
 &#36;.result.c[0], and has at most 256 characters.
 `
 
 const policyIntro = `This page lists the settings of a RiskPolicy, which limits the agents of a namespace or a file.
-[A risk policy](../kubernetes/risk-policy.md) shows how to use one.
+[A risk policy](../kubernetes/risk-policy.md) shows how to use one. The operator also writes a status, whose fields
+` + "`kubectl explain riskpolicy.status`" + ` describes.
 `
 
 const notation = `
@@ -57,21 +59,28 @@ var repeated = regexp.MustCompile(` Default: \S+\.$| A whole number, or a decima
 // crdPage returns the page of the spec of the CRD in a file: a section for each object, and in it a
 // heading for each field, so that the site's search finds the field.
 func crdPage(title, intro, file string) (string, error) {
-	text, err := os.ReadFile(file)
+	crd, err := readCRD(file)
 	if err != nil {
 		return "", err
 	}
+	spec := descriptions{}.fields("spec", crd.Schema.OpenAPIV3Schema.Properties["spec"])
+	return head(title, "the comments in api/v1alpha1") + intro + notation + "\n## spec\n" + spec, nil
+}
+
+// readCRD returns the only version of the CRD in a file.
+func readCRD(file string) (*apiextensionsv1.CustomResourceDefinitionVersion, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
 	var crd apiextensionsv1.CustomResourceDefinition
 	if err := yaml.UnmarshalStrict(text, &crd); err != nil {
-		return "", fmt.Errorf("%s: %w", file, err)
+		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	if len(crd.Spec.Versions) != 1 {
-		return "", fmt.Errorf("%s: expected a CRD with one version, found %d", file, len(crd.Spec.Versions))
+		return nil, fmt.Errorf("%s: expected a CRD with one version, found %d", file, len(crd.Spec.Versions))
 	}
-	status := "\nIn a cluster, the operator also writes a status. `kubectl explain " + crd.Spec.Names.Singular +
-		".status` describes its fields.\n"
-	spec := descriptions{}.fields("spec", crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"])
-	return head(title, "the comments in api/v1alpha1") + intro + notation + status + "\n## spec\n" + spec, nil
+	return &crd.Spec.Versions[0], nil
 }
 
 // fields returns an object's plain fields, and then its sections. The spec itself begins with links

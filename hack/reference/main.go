@@ -1,10 +1,10 @@
-// Command reference writes the reference pages of the manifest, the RiskPolicy, the commands and
-// the metrics. hack/generate.sh runs it.
+// Command reference writes the reference pages of the manifest, the status, the RiskPolicy, the
+// commands and the metrics. hack/generate.sh runs it.
 //
 //	reference PROGRAMS TREE
 //
-// PROGRAMS is a folder with taud and kubectl-tau. The CRDs are read from TREE/config/crd/bases, and
-// the pages are written to TREE/docs.
+// PROGRAMS is a folder with taud and kubectl-tau. The CRDs are read from TREE/config/crd/bases, the
+// comments from the Go files in TREE, and the pages are written to TREE/docs.
 package main
 
 import (
@@ -29,6 +29,7 @@ func main() {
 		"risk-policy-reference.md": func() (string, error) {
 			return crdPage("RiskPolicy", policyIntro, crds+"riskpolicies.yaml")
 		},
+		"status.md":   func() (string, error) { return statusPage(tree) },
 		"commands.md": func() (string, error) { return commandsPage(programs) },
 		"metrics.md":  metricsPage,
 	} {
