@@ -7,6 +7,7 @@ import (
 	"math"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -121,4 +122,30 @@ func (a *applier) writeCommands(
 		}
 	}
 	return status.Join(done, applyChild(ctx, a, lease, want))
+}
+
+// dropPadding reduces the metadata of an agent's cached Lease to what the operator needs, if it has far
+// more entries than any honest Lease. A hostile daemon can write them, and they would take megabytes.
+func dropPadding(lease *coordinationv1.Lease) {
+	const most = 256
+	if len(lease.Annotations)+len(lease.Labels)+len(lease.Finalizers)+len(lease.OwnerReferences) <= most {
+		return
+	}
+	lease.Finalizers = nil
+	lease.OwnerReferences = []metav1.OwnerReference{*metav1.GetControllerOf(lease)}
+	lease.Labels = onlyKeys(lease.Labels, desired.LabelName, desired.LabelAccount)
+	lease.Annotations = onlyKeys(lease.Annotations, desired.AnnotationApplied, v1alpha1.AnnotationReport,
+		v1alpha1.AnnotationTrades, v1alpha1.AnnotationCommands, v1alpha1.AnnotationWitnessed,
+		v1alpha1.AnnotationKeyDigest, v1alpha1.AnnotationEpoch, v1alpha1.AnnotationReleased)
+}
+
+// onlyKeys returns a new map, because a map keeps its memory when entries are deleted from it.
+func onlyKeys(all map[string]string, keys ...string) map[string]string {
+	kept := map[string]string{}
+	for _, key := range keys {
+		if value, found := all[key]; found {
+			kept[key] = value
+		}
+	}
+	return kept
 }

@@ -107,6 +107,7 @@ func slim(in any) (any, error) {
 	case *coordinationv1.Lease:
 		if isTauDaemon(metav1.GetControllerOf(obj)) {
 			obj.ManagedFields = nil
+			dropPadding(obj)
 			return obj, nil
 		}
 	}

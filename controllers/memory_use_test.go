@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -179,6 +180,29 @@ func TestListOfTinyEntriesIsNotDecoded(t *testing.T) {
 			t.Errorf("%s: expected an undecodable report and at most %d bytes allocated, found %s and %d",
 				member, most, o.ReportState.Verdict, used)
 		}
+	}
+}
+
+func TestPaddedLeaseKeepsOnlyItsReportInTheCache(t *testing.T) {
+	owner := metav1.NewControllerRef(plantest.New(t).TD, v1alpha1.GroupVersion.WithKind("TauDaemon"))
+	want := metav1.ObjectMeta{
+		Annotations:     map[string]string{v1alpha1.AnnotationReport: "{}"},
+		Labels:          map[string]string{desired.LabelAccount: "a"},
+		OwnerReferences: []metav1.OwnerReference{*owner},
+	}
+	lease := &coordinationv1.Lease{ObjectMeta: *want.DeepCopy()}
+	for i := range 10_000 {
+		lease.Annotations[fmt.Sprint(i)] = ""
+		lease.Labels[fmt.Sprint(i)] = ""
+		lease.Finalizers = append(lease.Finalizers, "")
+		lease.OwnerReferences = append(lease.OwnerReferences, metav1.OwnerReference{})
+	}
+	cached, err := slim(lease)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, cached.(*coordinationv1.Lease).ObjectMeta); diff != "" {
+		t.Errorf("metadata (-want +got):\n%.2000s", diff)
 	}
 }
 
