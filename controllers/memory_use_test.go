@@ -118,7 +118,7 @@ func TestHugeResourceTakesLittleOfTheCache(t *testing.T) {
 	}
 }
 
-// The daemon fills one text of its report after the other, because the status keeps some of each report.
+// The daemon fills one text after the other, because the status keeps some of each report.
 func TestHostileReportsKeepTheStatusSmall(t *testing.T) {
 	const most = 64 << 10
 	s := plantest.New(t)

@@ -1,8 +1,8 @@
 package status
 
 // The reasons of Events, other than those of trades and those that an Event takes from a condition or a
-// problem. hack/reference copies their comments into the page about the status, so each comment gives the
-// Event's type in parentheses.
+// problem. hack/reference copies their comments into the page about the status, so each comment
+// gives the Event's type in parentheses.
 const (
 	// EventApprovalRequested (Normal): a buy waits for your approval. The message has the command
 	// that approves the buy, but not the strategy's reason for it.

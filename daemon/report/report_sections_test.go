@@ -1,8 +1,12 @@
 package report
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -42,5 +46,13 @@ func TestDisabledPartsAreNotReported(t *testing.T) {
 	}
 	if got := quarantineReport(core.Quarantine{Incident: "q1"}); got != (v1alpha1.QuarantineReport{}) {
 		t.Errorf("want no quarantine, got %+v", got)
+	}
+}
+
+func TestSettingWarningsAreLimitedInNumberAndLength(t *testing.T) {
+	long := "The stop is tight. " + strings.Repeat("word ", 200)
+	want := slices.Repeat([]string{"The stop is tight. …"}, 4)
+	if diff := cmp.Diff(want, SettingWarnings(slices.Repeat([]string{long}, 5))); diff != "" {
+		t.Errorf("warnings (-want +got):\n%s", diff)
 	}
 }

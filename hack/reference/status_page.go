@@ -61,7 +61,7 @@ var conditionOfFile = map[string]string{
 
 var (
 	termName = regexp.MustCompile(`^(State|Condition|[Rr]eason|Event)[A-Z]`)
-	// termComment matches "ReasonFlat (Protected): there is no position.", where the parentheses are optional.
+	// termComment matches "ReasonFlat (Protected): its meaning." The parentheses are optional.
 	termComment = regexp.MustCompile(`^\w+(?: \(([\w, ]+)\))?: (.+)$`)
 	// literalText matches the commands and the paths of fields in a sentence.
 	literalText = regexp.MustCompile(
