@@ -97,7 +97,7 @@ func TestWithAnEquityOfZeroOrLessNothingIsBought(t *testing.T) {
 	flat := w.observe("1")
 	flat.Proposal = wants(core.Flat) // ends the lockout after the stop
 	w.tick(flat)
-	const want = "Not buying, because nothing is left of economics.capital."
+	const want = "Not buying, because nothing is left of economics.capital (RiskLimit)."
 	if tick := w.long("1"); !strings.HasSuffix(explain.Tick(&tick), want) {
 		t.Fatalf("expected %q, found %q", want, explain.Tick(&tick))
 	}

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
@@ -32,8 +33,11 @@ func (d *Decision) Blocks(p *Params, s *State, o *Observation) []reason.Code {
 		c.BelowMinimum = false
 	}
 	c.BelowMinimum = c.BelowMinimum && f.overBudget == "" && c.Affordable // or that is why it is so small
-	var all []reason.Code
+	all := s.ignoresSignal(p, o)
 	for _, code := range slices.AppendSeq(slices.Collect(c.failed), f.restrictions(s, o)) {
+		if code == reason.AwaitingApproval && s.Request.Approved {
+			code = reason.AwaitingPrice
+		}
 		if !slices.Contains(all, code) {
 			all = append(all, code)
 		}
@@ -42,6 +46,43 @@ func (d *Decision) Blocks(p *Params, s *State, o *Observation) []reason.Code {
 		all = append(all, d.Blocked)
 	}
 	return all
+}
+
+// ignoresSignal returns the reasons why a flat agent would ignore its next signal to buy. None applies to
+// a pushed proposal, because its new ID makes it a new signal.
+func (s *State) ignoresSignal(p *Params, o *Observation) (all []reason.Code) {
+	if p.Strategy.Kind == Inbox || s.Holds() {
+		return nil
+	}
+	next := s.Strategy
+	next.noteStop(s.StoppedOut.Stop) // The next tick notes a stop that was hit between ticks.
+	if next.Stopped && p.Strategy.Kind != "" {
+		all = append(all, reason.StoppedOut)
+	}
+	if p.Approval.Required() && s.Request == nil && o.MS < s.DeniedUntil {
+		all = append(all, reason.ApprovalDenied)
+	}
+	return all
+}
+
+// FirstBlock returns the block that a user should be shown for a past tick, or "" if none applied. It is
+// one of those that [Decision.Blocks] listed for that tick, and is computed from the record alone.
+func (t *Tick) FirstBlock() reason.Code {
+	f := t.Facts
+	code := f.Decisive(t.Blocked)
+	switch {
+	case code == reason.RiskLimit && endsWithPosition(f.Risk.Reason): // This tick learns of a sale since the last.
+		code = cmp.Or(f.Risk.NoEntry, reason.NonceSet)
+	case code == reason.AwaitingApproval && t.Request != nil && t.Request.Approved:
+		code = reason.AwaitingPrice
+	case f.DeniedUntil > 0:
+		code = cmp.Or(code, reason.ApprovalDenied)
+	}
+	passes := code == "" || code == reason.Cooldown || code == reason.NonceSet || code == reason.BurnPending
+	if passes && f.WantWhy == reason.StoppedOut && t.Position == 0 && t.Act == nil {
+		return reason.StoppedOut
+	}
+	return code
 }
 
 // WithLosses returns d with the loss limits rechecked if a sale has lost money since d's tick

@@ -204,7 +204,8 @@ func TestEachTickIsExplained(t *testing.T) {
 		"tick 3: The strategy requested no change. Holding 1.",
 		"tick 4: The strategy wanted no position. " +
 			"Ordered a sell of 1 at 99.9 or more, because the strategy asked to sell.",
-		"tick 5: The strategy wanted to buy. Not buying, because the cooldown after the last sale has 4 ticks left.",
+		"tick 5: The strategy wanted to buy. " +
+			"Not buying, because the cooldown after the last sale has 4 ticks left (Cooldown).",
 		"tick 6: There was no proposal (no response within 1s). Nothing is held.",
 	} {
 		if lines[i] != want {

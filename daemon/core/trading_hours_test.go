@@ -21,8 +21,9 @@ func TestOutsideTradingHoursNothingIsBoughtAndAPositionIsSoldAsEver(t *testing.T
 			}
 			record := core.NewTick(&o, &core.Verdicts{Err: "not asked for here"}, &w.state, &d)
 			record.NoVerdict = ""
-			if why := explain.Tick(&record); closed != "" && !strings.HasSuffix(why, "because it is "+closed+".") {
-				t.Fatalf("expected a sentence that ends in %q, found %q", closed, why)
+			want := "because it is " + closed + " (OutsideTradingHours)."
+			if why := explain.Tick(&record); closed != "" && !strings.HasSuffix(why, want) {
+				t.Fatalf("expected a sentence that ends in %q, found %q", want, why)
 			}
 		}
 		return false

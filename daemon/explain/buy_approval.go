@@ -104,6 +104,11 @@ func Quotation(excerpt string) string {
 	return "Reason: " + quote(excerpt)
 }
 
+// deniedUntil describes the block ApprovalDenied, which ends at a Unix time in milliseconds.
+func deniedUntil(ms int64) string {
+	return "the owner denied the buy, so the agent does not ask again before " + timeOfDay(ms)
+}
+
 // timeOfDay formats a Unix time in milliseconds.
 func timeOfDay(ms int64) string {
 	seconds := ms / 1000

@@ -38,8 +38,6 @@ func (u Units) Delay(t *core.Tick) string {
 		return "the last position may still be held"
 	case t.Act != nil && t.Act.Side == core.Burn:
 		return Reason(reason.BurnPending)
-	case t.Blocked == "":
-		return ""
 	}
-	return u.InTick(t.Facts.Decisive(t.Blocked), t)
+	return u.InTick(t.FirstBlock(), t)
 }

@@ -91,7 +91,6 @@ var reasons = map[reason.Code]string{
 
 	reason.StrategySilent:    "the strategy missed too many responses in a row",
 	reason.FlatStillInEffect: "the last signal that it received was to sell",
-	reason.StoppedOut:        "a stop sold the last position, and the strategy has given no new buy signal since",
 	reason.AwaitingPrice:     "the buy signal waits for its price",
 	reason.LongExpired:       "the buy signal has expired",
 	reason.NotFilled:         "three buy orders in a row did not fill",
@@ -101,7 +100,6 @@ var reasons = map[reason.Code]string{
 	reason.FellThroughStop:   "the price fell to the buy signal's own stop price",
 	reason.SoldSinceLong:     "the signal arrived before the last position's sale began",
 	reason.ApprovalLapsed:    "its request for approval has lapsed",
-	reason.ApprovalDenied:    "the owner denied the buy",
 	reason.AgentStopped:      "the agent was told to stop buying",
 	reason.LedgerRestored:    "the ledger may have lost its last records",
 	reason.StrategyChanged:   "the agent has another kind of strategy now",

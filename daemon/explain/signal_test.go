@@ -45,7 +45,7 @@ func TestBlockedBuyGetsTheAmountsOfItsLimit(t *testing.T) {
 	tick := pushedTick(core.Proposal{Want: core.Long})
 	tick.Blocked = reason.MaxDailyLoss
 	amounts := func(reason.Code) string { return "20 of 30 USD is used" }
-	const want = "The strategy wanted to buy. 20 of 30 USD is used."
+	const want = "The strategy wanted to buy. 20 of 30 USD is used (MaxDailyLoss)."
 	if got := (explain.Units{}).TickWithLosses(tick, amounts).Text(); got != want {
 		t.Errorf("want %q, got %q", want, got)
 	}

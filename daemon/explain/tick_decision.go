@@ -51,6 +51,9 @@ const (
 	noProposal = "noProposal"
 	idle       = "idle"
 	exitWaits  = "exitWaits"
+	blocked    = "blocked"
+	wouldBlock = "wouldBlock"
+	delayed    = "delayed"
 )
 
 const (
@@ -73,21 +76,69 @@ func (u Units) Signal(t *core.Tick) string {
 	return Sentences(target)
 }
 
-// TickWithLosses is like Tick, but adds the amounts if a loss limit blocks a wanted buy. The tick's
-// record lacks them, so notBuying supplies that text, or "": see status.LossText.NotBuying.
+// TickWithLosses is like Tick, but for the owner. It adds the remedy of a block that only the owner can end,
+// and the amounts if a loss limit blocks a wanted buy. The tick's record lacks them, so notBuying supplies
+// that text, or "": see status.LossText.NotBuying.
 func (u Units) TickWithLosses(t *core.Tick, notBuying func(reason.Code) string) Explanation {
-	f := t.Facts
 	result := u.result(t)
-	if limit := notBuying(f.Risk.NoEntry); limit != "" && result.cause == reason.StoppedOut {
-		result.text = Sentences(limit, "also, "+u.InTick(result.cause, t))
+	block := t.FirstBlock()
+	if limit := notBuying(block); limit != "" && wantedBuy(t) {
+		result = phrase{code: blocked, text: withCode(limit, block), cause: block}
 		return u.describeTick(t, result)
 	}
-	wanted := WantsBuy(t) || f.WantWhy == reason.StoppedOut
-	cause := f.Decisive(t.Blocked)
-	if limit := notBuying(cause); limit != "" && wanted && t.Act == nil {
-		result = phrase{code: "blocked", text: limit, cause: cause}
+	// The operator orders a flatten too, and then ends it.
+	if row := fault.Of(result.cause); result.code == blocked && row.Ends == fault.ByUser && block != reason.Flatten {
+		result.text = Sentences(result.text, row.Remedy)
 	}
 	return u.describeTick(t, result)
+}
+
+// Latest explains the newest tick of a running agent. What blocked that tick may have ended, and a sale or a
+// command may have begun another block. So the reason for not buying is first, the first of the blocks that
+// apply now, which is zero if none does. notice is its v1alpha1.Block.Notice.
+func (u Units) Latest(t *core.Tick, first Block, notice string) Explanation {
+	result := u.result(t)
+	namesBlock := result.cause != "" && result.cause == t.FirstBlock() &&
+		(result.code == blocked || result.code == wouldBlock || result.code == delayed)
+	var waits string
+	if result.code == delayed {
+		waits = u.Waiting("", t.Facts.Long.Expires)
+	}
+	switch {
+	case !namesBlock && (result.code != idle || first.Code == ""):
+		return u.describeTick(t, result)
+	case first.Code == "" && wantedBuy(t):
+		result.text = "it could not buy at that tick, but nothing blocks buys now"
+	case first.Code == "":
+		result.text = nothingHeld
+	case notice != "" && wantedBuy(t):
+		result.text = withCode(notice, first.Code)
+	default:
+		result = notBuying(t, first.Code, first.clause())
+	}
+	result.text = Sentences(result.text, waits)
+	return u.describeTick(t, result)
+}
+
+// wantedBuy is WantsBuy, but also true for a long that is ignored after a stop-loss.
+func wantedBuy(t *core.Tick) bool { return WantsBuy(t) || t.Facts.WantWhy == reason.StoppedOut }
+
+// withCode ends a text with the code by which the troubleshooting page lists it.
+func withCode(text string, code reason.Code) string {
+	if code == "" {
+		return text
+	}
+	return strings.TrimSuffix(text, ".") + " (" + string(code) + ")"
+}
+
+// notBuying gives the clause why as the reason that the tick t has not bought.
+func notBuying(t *core.Tick, cause reason.Code, why string) phrase {
+	why = withCode(why, cause)
+	if t.Facts.Want == core.Flat && t.Facts.WantWhy == "" { // the strategy itself wanted no buy
+		text := Sentences(nothingHeld, "a buy would be blocked, because "+why)
+		return phrase{code: wouldBlock, text: text, cause: cause}
+	}
+	return phrase{code: blocked, text: "not buying, because " + why, cause: cause}
 }
 
 func (u Units) describeTick(t *core.Tick, result phrase) Explanation {
@@ -238,26 +289,18 @@ func (u Units) whyFlat(t *core.Tick) phrase {
 		if delay := u.Delay(t); delay != "" {
 			text = Sentences("not buying yet, because "+delay, text)
 		}
-		return phrase{code: "delayed", text: text, cause: t.Blocked}
+		return phrase{code: delayed, text: text, cause: t.FirstBlock()}
 	case w.Below == 0 && t.Facts.IsNew(w) && w.Ended != reason.LongExpired: // it was denied on arrival
 	case w.Ended != "":
 		return phrase{code: "waitEnded", text: u.WaitEnded(t), cause: w.Ended}
 	case t.Facts.WantWhy == reason.AwaitingPrice:
 		return phrase{code: "waiting", text: u.Waiting(w.Below.String(), w.Expires)}
 	}
-	if until := t.Facts.DeniedUntil; until > 0 {
-		text := "not buying, because the owner denied the buy. It does not ask again before " + timeOfDay(until)
-		return phrase{code: "denied", text: text}
-	}
 	cause, why := u.blocked(t)
-	switch {
-	case why == "":
+	if why == "" {
 		return phrase{code: idle, text: nothingHeld}
-	case t.Facts.Want == core.Flat && t.Facts.WantWhy == "": // the strategy itself wanted no buy
-		text := Sentences(nothingHeld, "a buy would be blocked, because "+why)
-		return phrase{code: "wouldBlock", text: text, cause: cause}
 	}
-	return phrase{code: "blocked", text: "not buying, because " + why, cause: cause}
+	return notBuying(t, cause, why)
 }
 
 // describeRequest describes the approval request that is open after a tick. The sentence may be
@@ -323,18 +366,19 @@ func (u Units) blocked(t *core.Tick) (cause reason.Code, why string) {
 	if t.Obs.Closed != "" {
 		return reason.OutsideTradingHours, u.InTick(reason.OutsideTradingHours, t)
 	}
-	wanted := WantsBuy(t)
-	if byPolicy(t.Blocked) || t.Blocked == reason.OwnerRule {
-		return t.Blocked, u.InTick(t.Blocked, t)
-	}
-	if !wanted && f.WantWhy != "" && t.Obs.Account.Err == "" {
-		return f.WantWhy, u.InTick(f.WantWhy, t)
-	}
-	if !wanted && f.Fresh.OK && !t.Quarantine.Active && f.Affordable && f.Risk.OK && !t.Obs.Flatten &&
-		t.Obs.Account.MarketStatus == "" {
+	cause = t.FirstBlock()
+	lasting := byPolicy(cause) || cause == reason.OwnerRule || cause == reason.RiskLimit || !f.Fresh.OK ||
+		t.Quarantine.Active || !f.Affordable || t.Obs.Flatten || t.Obs.Account.MarketStatus != ""
+	switch {
+	case cause == reason.ApprovalDenied:
+		return cause, deniedUntil(f.DeniedUntil)
+	case WantsBuy(t):
+	case cause == "" && f.WantWhy != "": // Nothing blocked buys, but this one signal did not count.
+		cause = f.WantWhy
+	case f.WantWhy == "" && !lasting:
 		return "", ""
 	}
-	cause = cmp.Or(f.Decisive(t.Blocked), t.Denied)
+	cause = cmp.Or(cause, t.Denied)
 	return cause, cmp.Or(u.InTick(cause, t), noReason)
 }
 
@@ -357,7 +401,7 @@ func RefusalCode(t *core.Tick) reason.Code {
 	if t.Facts.WantWhy == reason.StaleCandle {
 		return reason.StaleCandle
 	}
-	return cmp.Or(t.Facts.Decisive(t.Blocked), t.Denied)
+	return cmp.Or(t.FirstBlock(), t.Denied)
 }
 
 // byPolicy reports whether a code comes from the RiskPolicy, and not from a price.

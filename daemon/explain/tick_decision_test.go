@@ -14,7 +14,7 @@ import (
 func TestLossLimitRefusesOnlyABuyThatWasWanted(t *testing.T) {
 	for want, sentence := range map[core.Want]string{
 		core.Long: "tick 0: The strategy wanted to buy. " +
-			"Not buying, because the daily loss limit has too little left for a buy.",
+			"Not buying, because the daily loss limit has too little left for a buy (MaxDailyLoss).",
 		core.Flat: "tick 0: The strategy wanted no position. Nothing is held.",
 		core.Keep: "tick 0: The strategy requested no change. Nothing is held.",
 	} {
@@ -52,7 +52,9 @@ func TestLongThatMCPDeniedIsShownAsABlockedBuy(t *testing.T) {
 		blocked       reason.Code
 		text, refusal string
 	}{
-		"the block lasts":     {denied, reason.MaxDailyLoss, asked + "Not buying, because " + limit + ".", limit},
+		"the block lasts": {
+			denied, reason.MaxDailyLoss, asked + "Not buying, because " + limit + " (MaxDailyLoss).", limit,
+		},
 		"the block has ended": {denied, "", asked + "Nothing is held.", ""},
 		"an ordinary keep": {
 			"1", reason.MaxDailyLoss, "tick 0: The strategy requested no change. Nothing is held.", "",

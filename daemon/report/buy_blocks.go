@@ -71,7 +71,11 @@ func (r *Reporter) blocks(run loop.RunStatus, report *v1alpha1.Report) (all []v1
 				continue
 			}
 			b.Message = cmp.Or(describeCooldown(run, units, report.Time().UTC()), b.Message)
-		case reason.AwaitingApproval:
+		case reason.ApprovalDenied:
+			if run.NowMS() >= run.State.DeniedUntil {
+				continue
+			}
+		case reason.AwaitingApproval, reason.AwaitingPrice:
 			if run.Request == nil { // It has expired, and the next tick may be a day away.
 				continue
 			}
@@ -91,6 +95,16 @@ func (r *Reporter) blocks(run loop.RunStatus, report *v1alpha1.Report) (all []v1
 		})
 	}
 	return all
+}
+
+// explainLatest explains the newest tick, with the first of the blocks as its reason for not buying.
+func explainLatest(u explain.Units, t *core.Tick, blocks []v1alpha1.Block) string {
+	var b v1alpha1.Block
+	if len(blocks) > 0 {
+		b = blocks[0]
+	}
+	first := explain.Block{Code: reason.Code(b.Code), Message: b.Message, Detail: b.Detail, Remedy: b.Remedy}
+	return u.Latest(t, first, b.Notice).String()
 }
 
 // describeCooldown says when the cooldown ends. It returns "" if ticks are so frequent that their count is

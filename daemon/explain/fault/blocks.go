@@ -288,6 +288,26 @@ var blocks = map[Code]Row{
 		Block:       Trade,
 		Ends:        ByUser,
 	},
+	reason.AwaitingPrice: {
+		Consequence: buysNothing,
+		Cause:       "the buy is approved, and waits for the price to return to the approved range",
+		Remedy:      "the approval lapses if the price does not return in time",
+		Block:       Trade,
+		Ends:        ByItself,
+	},
+	reason.ApprovalDenied: {
+		Consequence: buysNothing,
+		Cause:       "the owner denied the buy",
+		Remedy:      "the agent may ask again once that request would have expired",
+		Block:       Trade,
+		Ends:        ByItself,
+	},
+	reason.StoppedOut: {
+		Consequence: buysNothing,
+		Cause:       "after a stop-loss, the agent buys again only once the strategy has said keep or flat",
+		Remedy:      "if the strategy only ever says long, change it",
+		Block:       Trade,
+	},
 	reason.LevelReached: {
 		Consequence: buysNothing,
 		Cause:       "the price is already beyond the strategy's stop or target",

@@ -145,9 +145,6 @@ func (r Row) Message(detail string) string {
 	return r.Statement() + " (" + detail + "); " + r.Remedy
 }
 
-// Routine reports whether a block never needs the user's attention, as a cooldown does not.
-func (r Row) Routine() bool { return r.Block == Trade || r.Notify == Never }
-
 // Subject returns the usual name of what a code stands for.
 func Subject[C ~string](code C) Code { return cmp.Or(Of(code).SameAs, Code(code)) }
 

@@ -96,7 +96,7 @@ func TestCauseStopsTheHeartbeatInPlaceOfItsSymptom(t *testing.T) {
 
 func TestUnknownFaultIsAnnouncedAndHidesNothing(t *testing.T) {
 	row := Of("SomethingNew")
-	if row.Notify == Never || row.Routine() || row.Ends == ByItself || Covers("SomethingNew", ExitPending) {
+	if row.Notify == Never || row.Block == Trade || row.Ends == ByItself || Covers("SomethingNew", ExitPending) {
 		t.Errorf("expected an alarm, found %+v", row)
 	}
 }

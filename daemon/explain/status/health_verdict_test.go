@@ -35,10 +35,10 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"ask|Buy 200 USD of ETH?|Your approval is needed by 14:00 CET: approve 3f9c|": {
 			BuyRequest: &v1alpha1.BuyRequest{ID: "3f9c", Quantity: "2", Price: "100", WorstPrice: "101", Expires: soon},
 		},
-		"held|Not buying|Fix it: resume|Why.":        {Blocks: blocks("Paused")},
-		"held|Not buying|Nothing to do|Why. Fix it.": {Blocks: blocks("KillSwitch")},
-		"held|No buys for now|":                      {Blocks: blocks("MaxTradesPerDay")},
-		"held|Not running|":                          {Phase: v1alpha1.PhaseStopped},
+		"held|Not buying|Fix it: resume|Why (Paused).":            {Blocks: blocks("Paused")},
+		"held|Not buying|Nothing to do|Why (KillSwitch). Fix it.": {Blocks: blocks("KillSwitch")},
+		"held|No buys for now|":                                   {Blocks: blocks("MaxTradesPerDay")},
+		"held|Not running|":                                       {Phase: v1alpha1.PhaseStopped},
 		"held|No buys until 14:00 CET|Nothing to do|28.40 of 30 USD of the daily loss limit is used. " +
 			"That leaves 1.60 USD, too little for another trade. Earlier gains do not raise the limit.": {
 			Losses: lost, Blocks: blocks("MaxDailyLoss"),
@@ -47,16 +47,16 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"bad|Total loss limit reached|Trading has stopped. Review the trades: trades|140 USD lost": {
 			Losses: lost, Blocks: blocks("MaxTotalLoss"),
 		},
-		"bad|Holding a position with too few price sources|Fix it|Why. It is kept.": {
+		"bad|Holding a position with too few price sources|Fix it|Why (StalePrices). It is kept.": {
 			Position: held, Blocks: blocks("StalePrices"), OutagePlan: "it is kept",
 		},
-		"held|Not buying|Fix it: resume|Why. The position is still sold if the price falls to 95 USD.": {
+		"held|Not buying|Fix it: resume|Why (Paused). The position is still sold if the price falls to 95 USD.": {
 			Position: v1alpha1.PositionReport{Quantity: "2", StopPrice: "95"}, Blocks: blocks("Paused"),
 		},
-		"ok|Waiting after a sale|Nothing to do|An hour.": {
+		"ok|Waiting after a sale|Nothing to do|An hour (Cooldown).": {
 			Blocks: []v1alpha1.Block{{Code: "Cooldown", Kind: v1alpha1.BlockTrade, Message: "an hour"}},
 		},
-		"bad|Not buying|Fix it|Why.": {Losses: lost, Blocks: blocks("MaxDailyLoss", "StalePrices")},
+		"bad|Not buying|Fix it|Why (StalePrices).": {Losses: lost, Blocks: blocks("MaxDailyLoss", "StalePrices")},
 		"bad|The agent gets no trading signals, because its strategy gets no candles": {
 			Problems: []v1alpha1.Problem{{Code: "NoCandles"}},
 		},

@@ -108,14 +108,14 @@ func (a *Agent) Explained() Told {
 }
 
 // BlocksOf returns Agent.Blocks for a report, once the other fields are set. Of the routine blocks
-// it has only a cooldown and an edit that waits, which can last days.
+// it has only those that can last days, and have no row of their own.
 func (a *Agent) BlocksOf(r *v1alpha1.Report) (all []string) {
 	blocks := r.Blocks
 	if !a.Details {
 		blocks = a.Explained().Blocks(r)
 	}
 	for _, b := range blocks {
-		if b.Kind != v1alpha1.BlockTrade || b.Code == string(reason.Cooldown) || b.Code == string(reason.EditWaits) {
+		if b.Kind != v1alpha1.BlockTrade || waits[b.Code] != "" || b.Code == string(reason.EditWaits) {
 			b.Remedy = Remedy(r, b, a.Command)
 			all = append(all, b.String())
 		}

@@ -37,9 +37,9 @@ func (l *Log) followLong(t *core.Tick) {
 	case long.In(core.AwaitingApproval):
 		now = Decision{Outcome: AwaitingApproval, Reason: reason.AwaitingApproval}
 	case long.Below == 0:
-		now = Decision{Outcome: Delayed, Reason: t.Blocked, Message: units.Delay(t)}
+		now = Decision{Outcome: Delayed, Reason: t.FirstBlock(), Message: units.Delay(t)}
 	default:
-		why := t.Facts.Decisive(t.Blocked)
+		why := t.FirstBlock()
 		now = Decision{Outcome: AwaitingPrice, Reason: why, Message: units.InTick(why, t)}
 	}
 	if long.Live() {

@@ -127,7 +127,7 @@ func decisionOn(t *core.Tick, i int, stopIgnored bool) Decision {
 	case p.Want == core.Long && exposed:
 		return Decision{Outcome: Denied, Reason: reason.PositionOpen}
 	case p.Want == core.Long:
-		return Decision{Outcome: Denied, Reason: cmp.Or(t.Facts.WantWhy, t.Facts.Decisive(t.Blocked), reason.Kernel)}
+		return Decision{Outcome: Denied, Reason: cmp.Or(t.Facts.WantWhy, t.FirstBlock(), reason.Kernel)}
 	case !exposed && !takesLevels:
 		return Decision{Outcome: NoChange, Message: "no position was held"}
 	case p.KeepShare > 0:
