@@ -11,7 +11,7 @@ const (
 	BlockPause BlockKind = "Pause"
 	// BlockLimit: a limit or a fault forbids buys.
 	BlockLimit BlockKind = "Limit"
-	// BlockTrade: a routine block, such as an open position or the cooldown. CanBuy stays True.
+	// BlockTrade: a routine block, such as an open position or the cooldown. It needs no alarm.
 	BlockTrade BlockKind = "Trade"
 )
 

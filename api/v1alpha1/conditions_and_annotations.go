@@ -22,9 +22,9 @@ const (
 	// status.problems is empty. If Healthy is False, its reason is usually the code of the fault,
 	// such as OracleStale.
 	ConditionHealthy = "Healthy"
-	// ConditionCanBuy: nothing blocks buys, except routine blocks such as an open position or a
-	// cooldown. Otherwise its reason is the code of the first block, and its message lists them
-	// all.
+	// ConditionCanBuy: nothing blocks a buy. Otherwise its reason is the code of the first block,
+	// which may be a routine one such as PositionOpen or Cooldown. Its message lists every block that
+	// is not routine, or else the first one.
 	ConditionCanBuy = "CanBuy"
 	// ConditionLedgerConsistent: the ledger has this agent's signature, and no record that the
 	// operator has verified was changed or removed. If the check fails, the operator halts the

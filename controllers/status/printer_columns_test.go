@@ -71,10 +71,10 @@ func TestEachColumnMatchesItsSituation(t *testing.T) {
 	}{
 		{"flat", nil, nil, "Paper Running True Allowed 0 9"},
 		{"on a testnet", changes{testnet}, nil, "Testnet Running True Allowed 0 9"},
-		{"holding", changes{live, holds}, nil, "Live Running True Allowed 2 9"},
-		{"holding, with an exchange stop", changes{live, holds, stopOrder}, nil, "Live Running True Allowed 2 9"},
+		{"holding", changes{live, holds}, nil, "Live Running True PositionOpen 2 9"},
+		{"holding, with an exchange stop", changes{live, holds, stopOrder}, nil, "Live Running True PositionOpen 2 9"},
 		{"restarted with a position", changes{live, blocked("PreflightNotPassed", v1alpha1.BlockTrade), holds},
-			changes{preflight(v1alpha1.PreflightPending)}, "Live Running True Allowed 2 9"},
+			changes{preflight(v1alpha1.PreflightPending)}, "Live Running True PositionOpen 2 9"},
 		{"the preflight warns", changes{live}, changes{preflight(v1alpha1.PreflightWarning)},
 			"Live Running True PassedWithWarnings 0 9"},
 		{"the preflight fails", changes{live},

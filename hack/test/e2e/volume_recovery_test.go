@@ -154,7 +154,8 @@ func (s *survivor) continues() v1alpha1.TauDaemon {
 	s.Helper()
 	td := s.await("eth", "a later daemon with the position", func(td v1alpha1.TauDaemon) bool {
 		return holds("2")(td) && td.Status.Daemon.ReportTime.After(s.before.Daemon.ReportTime.Time) &&
-			condition(td, v1alpha1.ConditionCanBuy).Reason == "Allowed" && td.Status.ObservedGeneration == td.Generation
+			condition(td, v1alpha1.ConditionCanBuy).Reason == "PositionOpen" &&
+			td.Status.ObservedGeneration == td.Generation
 	})
 	s.await("eth", "five more ticks", pastTick(s.T, lastReport(s.T, td).Tick+5))
 	want := s.before.Position

@@ -6,7 +6,7 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the agent may buy, unless it holds a position or has just sold one
+    message: nothing blocks a buy
     observedGeneration: 3
     reason: Allowed
     status: "True"
