@@ -3,6 +3,8 @@ package mcp_test
 import (
 	"testing"
 	"time"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 func TestLongAwaitsApprovalAndIsThenOrderedOrDenied(t *testing.T) {
@@ -26,4 +28,15 @@ func TestLongAwaitsApprovalAndIsThenOrderedOrDenied(t *testing.T) {
 	r.Lease.Command.Approve = r.State().Request.ID
 	r.tick(2)
 	r.expect("get_proposal", `{"id": "approved"}`, `"outcome":"ordered"`, `"status":"filled"`, "bought 0.5 ETH")
+}
+
+func TestApprovedBuyWaitsForItsPriceAndNotForApproval(t *testing.T) {
+	r := newRig(t, "risk: {approval: {}}")
+	r.history.Now = r.Clock.Now
+	r.decide("long", "buy", `"outcome":"awaiting_approval"`)
+	r.Price = agenttest.At("103")
+	r.Lease.Command.Approve = r.State().Request.ID
+	r.tick(2)
+	r.expect("get_proposal", `{"id": "buy"}`, `"outcome":"awaiting_price"`, "the buy is approved")
+	r.expect("get_status", `{}`, `"code":"AwaitingPrice"`)
 }

@@ -33,7 +33,10 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
 
-const token = "a-token-of-enough-characters"
+const (
+	token     = "a-token-of-enough-characters"
+	withInbox = "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}"
+)
 
 // rig is a real loop and inbox, a status port in front of them, and an MCP client. propose does not
 // wait for a tick.
@@ -50,12 +53,18 @@ type rig struct {
 
 func newRig(t *testing.T, spec ...string) *rig {
 	t.Helper()
+	return startRig(t, agenttest.New(t, append(spec, withInbox)...))
+}
+
+// startRig starts an agent. It gets the inbox unless it has a strategy that is asked.
+func startRig(t *testing.T, a *agenttest.Agent) *rig {
+	t.Helper()
 	r := &rig{
-		Agent: agenttest.New(t, append(spec, "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}\n")...),
+		Agent: a,
 		history: history.New(history.Agent{
 			Market:         "ETH/USD",
 			IntervalMillis: 1000,
-			Inbox:          true,
+			Inbox:          a.Strategy == nil,
 			Exchanges:      []string{"Kraken", "Binance"},
 		}),
 	}
@@ -64,7 +73,9 @@ func newRig(t *testing.T, spec ...string) *rig {
 	inbox, err := strategy.NewInbox("127.0.0.1:0", credential.File(file), t.TempDir(), time.Second, logr.Discard())
 	r.Must(err)
 	t.Cleanup(func() { _ = inbox.Close() })
-	r.Inbox = inbox
+	if a.Strategy == nil {
+		r.Inbox = inbox
+	}
 	mux := http.NewServeMux()
 	mux.Handle("/ticks", r.history)
 	mux.HandleFunc("/statusz", func(w http.ResponseWriter, _ *http.Request) {

@@ -62,3 +62,12 @@ func TestMisplacedTermIsRefused(t *testing.T) {
 		r.expect("propose", `{"id": "a", "why": "", `+members+`}`, "error: nothing was proposed", want)
 	}
 }
+
+func TestStatusShowsAQueuedProposalAndThenWhatIsHeld(t *testing.T) {
+	r := newRig(t)
+	r.decide("long", "buy")
+	r.expect("propose", `{"want": "keep", "hold": 0.5, "id": "half", "why": ""}`, `"outcome":"pending"`)
+	r.expect("get_status", `{}`, `"queued":[{"id":"half","tick":`)
+	r.tick(2)
+	r.expect("get_status", `{}`, `"quantity":"0.5"`, `"position":"0.5"`)
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -110,8 +111,7 @@ func (r *reply) describeOutcome(a *history.Agent) string {
 		}
 		return explain.Sentences("this proposal made no order, and set " + describeLevels(u, taken))
 	case history.AwaitingApproval:
-		return explain.Sentences("this proposal has not bought yet, because only the owner can approve the buy",
-			"to withdraw it, propose flat", askLater)
+		return explain.Sentences(describeRequest(reason.AwaitingApproval), "only the owner can approve the buy")
 	case history.Delayed:
 		return explain.Sentences(because("this proposal has not bought yet", cause),
 			"the agent keeps trying for a few minutes", "to withdraw it, propose flat", askLater)
@@ -127,6 +127,12 @@ func (r *reply) describeOutcome(a *history.Agent) string {
 			"the agent keeps trying", askLater)
 	}
 	return explain.Sentences(because(didNothing(p), cause))
+}
+
+// describeRequest describes a long that has a request for approval, by the block that this request is.
+func describeRequest(block reason.Code) string {
+	return explain.Sentences(because("this proposal has not bought yet", fault.Of(block).Cause),
+		"to withdraw it, propose flat", askLater)
 }
 
 // didNothing returns a clause for a proposal that has ended without an order.
@@ -193,13 +199,18 @@ func describeLevels(u explain.Units, l history.Levels) string {
 // complete adds the second and the third part to r. h is the history from which r was made.
 func (a *agent) complete(ctx context.Context, r *reply, h *history.Response) {
 	u := h.Agent.Units()
-	notes := []string{r.Message}
 	r.Position = unknown
 	s := a.statusAfter(ctx, h.Records)
 	if s == nil {
 		r.Message = explain.Sentences(r.Message, "the position is unknown now, so call get_status")
 		return
 	}
+	if r.Outcome == history.AwaitingApproval && s.Report.HasBlock(string(reason.AwaitingPrice)) {
+		r.Outcome = history.AwaitingPrice
+		r.Reason = reason.AwaitingPrice
+		r.Message = describeRequest(r.Reason)
+	}
+	notes := []string{r.Message}
 	r.Position = s.Report.KnownQuantity()
 	if l := s.Limits; l != nil {
 		r.Stop = l.StopPrice
@@ -219,7 +230,7 @@ func (r *reply) describeTerms(u explain.Units, s *report.Status) (notes []string
 	p := &r.recorded
 	price := func(v fixed.Value) string { return u.Price(v.String()) }
 	if p.Reduced != "" {
-		notes = append(notes, because("the buy is smaller than you proposed", p.Reduced))
+		notes = append(notes, because("the buy was reduced", p.Reduced))
 	}
 	if p.Narrowed {
 		notes = append(notes, "the buy keeps the smaller size or amount of the earlier long, "+
@@ -286,7 +297,8 @@ func describeLosingTarget(u explain.Units, target, breakEven fixed.Value) string
 }
 
 // describeLaterSale describes the last trade, if something else than this proposal has closed it since the
-// decision. It returns "" otherwise, and if the trades can't be read.
+// decision, or if this is a flat that found nothing to sell. It returns "" otherwise, and if the trades
+// can't be read.
 func (a *agent) describeLaterSale(ctx context.Context, u explain.Units, r *reply) string {
 	soldAll := r.Want == core.Flat && r.Order != nil && r.Order.Status == core.Filled
 	if r.Position != "0" || r.Time == nil || soldAll {
@@ -297,7 +309,8 @@ func (a *agent) describeLaterSale(ctx context.Context, u explain.Units, r *reply
 		return ""
 	}
 	t := &list.Rows[len(list.Rows)-1]
-	if t.Status != trades.Closed || t.ExitMS < r.Time.UnixMilli() {
+	foundNothing := r.Want == core.Flat && r.Outcome == history.NoChange
+	if t.Status != trades.Closed || t.ExitMS < r.Time.UnixMilli() && !foundNothing {
 		return ""
 	}
 	return fmt.Sprintf("the last position was closed (%s), at an average sale price of %s "+

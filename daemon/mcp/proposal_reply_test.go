@@ -57,7 +57,7 @@ func TestLowerStopIsAnsweredAtOnce(t *testing.T) {
 
 func TestReplyNamesAnAmountThatWasNotSpent(t *testing.T) {
 	r := newRig(t)
-	r.signal("buy", `"want": "long", "amount": 500`, "The buy is smaller than you proposed, because the amount is more")
+	r.signal("buy", `"want": "long", "amount": 500`, "The buy was reduced, because the amount is more")
 }
 
 func TestReplyNamesTheLevelThatWasReachedAlready(t *testing.T) {

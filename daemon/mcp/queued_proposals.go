@@ -36,6 +36,26 @@ func (a *agent) noteQueued(r *reply) {
 	q.all = append(q.all[max(len(q.all)+1-keptReceipts, 0):], receipt{a.market, r.ID, r.Want, r.Tick})
 }
 
+// queuedProposal is a receipt in the result of get_status.
+type queuedProposal struct {
+	ID   string    `json:"id"`
+	Want core.Want `json:"want"`
+	Tick uint64    `json:"tick" jsonschema:"the earliest tick that can decide it"`
+}
+
+// stillQueued returns the proposals of this server that wait in the inbox. h must have the newest tick.
+func (a *agent) stillQueued(h *history.Response) (all []queuedProposal) {
+	a.queued.mu.Lock()
+	given := slices.Clone(a.queued.all)
+	a.queued.mu.Unlock()
+	for _, each := range given {
+		if r := a.findQueued(h, each.id); r != nil && each.market == a.market && find(h, each.id) == nil {
+			all = append(all, queuedProposal{r.ID, r.Want, r.Tick})
+		}
+	}
+	return all
+}
+
 // findQueued is find for a proposal that still waits in the inbox. It returns nil if this server
 // has not queued that ID, or if a tick of h should have decided it.
 func (a *agent) findQueued(h *history.Response, id string) *reply {

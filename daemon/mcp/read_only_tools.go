@@ -49,7 +49,9 @@ type agentStatus struct {
 	ScaleOut    string `json:"scaleOut,omitempty" jsonschema:"the share to hold that is in force; only a lower one sells more"`
 	WaitingLong string `json:"waitingLong,omitempty" jsonschema:"the long that waits for its price or its try; a flat or another long withdraws it"`
 
-	OpenTrade *trade `json:"openTrade,omitempty" jsonschema:"when and why the position was opened"`
+	Queued []queuedProposal `json:"queued,omitempty" jsonschema:"the proposals for which this server has returned pending, and that no tick has decided yet"`
+
+	OpenTrade *trade `json:"openTrade,omitempty" jsonschema:"when and why the position was opened; its quantity is what is held now"`
 	TimeLimit string `json:"timeLimit,omitempty" jsonschema:"a position is sold after at most this much more time"`
 
 	LossLimits string `json:"lossLimits" jsonschema:"losses in words; a buy is cut until its worst case fits into what is left"`
@@ -101,6 +103,9 @@ func (a *agent) getStatus(
 	r := s.Report
 	row := report.Summarize([]report.Status{*s}).Agents[0]
 	amounts := row.Amounts
+	if h.Agent.Inbox {
+		r.Blocks = mergeCooldowns(r.Blocks)
+	}
 	out := &agentStatus{
 		from:             s,
 		UserMustAct:      row.MustAct,
@@ -123,7 +128,8 @@ func (a *agent) getStatus(
 		PnL:              amounts.PnL,
 		PnLToday:         amounts.PnLToday,
 		LastDecision:     lastDecision(&h.Ticks[0]),
-		CanBuy:           r.Ticked() && len(mergeCooldowns(r.Blocks)) == 0,
+		CanBuy:           r.Ticked() && len(r.Blocks) == 0,
+		Queued:           a.stillQueued(h),
 		Limits:           s.Limits,
 		Untrusted:        slices.Clone(h.Ticks[0].Untrusted), // addProblems adds to it
 	}
@@ -158,6 +164,8 @@ func (a *agent) getStatus(
 		out.OpenTrade = a.openTrade(ctx)
 		if out.OpenTrade == nil {
 			out.Warnings = append(out.Warnings, "the position's entry is unknown, so call get_trades")
+		} else {
+			out.OpenTrade.Quantity = out.Position // The list of trades has the quantity that was bought.
 		}
 	}
 	return nil, out, nil
@@ -184,7 +192,7 @@ func (s *agentStatus) addProblems(r *v1alpha1.Report) {
 			NeedsFix: p.NeedsFix, Endangers: p.Endangers,
 		})
 	}
-	for _, b := range mergeCooldowns(r.Blocks) {
+	for _, b := range r.Blocks {
 		s.Blocks = append(s.Blocks, forModel(b, &s.Untrusted))
 	}
 	if r.Quarantine.Active {
