@@ -39,7 +39,7 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"held|Not buying|Nothing to do|Why (KillSwitch). Fix it.": {Blocks: blocks("KillSwitch")},
 		"held|No buys for now|":                                   {Blocks: blocks("MaxTradesPerDay")},
 		"held|Not running|":                                       {Phase: v1alpha1.PhaseStopped},
-		"held|No buys until 14:00 CET|Nothing to do|28.40 of 30 USD of the daily loss limit is used. " +
+		"held|No buys until 14:00 CET|Nothing to do|28.40 of 30 USD of the daily loss limit is used (MaxDailyLoss). " +
 			"That leaves 1.60 USD, too little for another trade. Earlier gains do not raise the limit.": {
 			Losses: lost, Blocks: blocks("MaxDailyLoss"),
 			Position: v1alpha1.PositionReport{PnLToday: "1"},
