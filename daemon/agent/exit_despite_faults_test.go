@@ -143,7 +143,7 @@ func (h *holder) expectOnlyAnExit(why string) {
 	before := countRecords(h.dir, bought)
 	h.setPrice("1970")
 	if held, decision, err := h.run(12, func() {}); held || err != nil ||
-		!strings.Contains(decision, "(ReduceOnly)") {
+		!strings.Contains(decision, "Not buying, because") {
 		h.t.Fatalf("expected a sell, no buy and a reason, found a position %t, %q and %v", held, decision, err)
 	}
 	if buys := countRecords(h.dir, bought) - before; buys != 0 || countRecords(h.dir, `"code":"ReduceOnly"`) == 0 {
