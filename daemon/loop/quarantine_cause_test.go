@@ -20,7 +20,7 @@ func TestQuarantineNamesItsFactsAndSaysWhenItsFaultIsOver(t *testing.T) {
 			Report: new(r.Report(v1alpha1.PhaseRunning)), Now: time.Now().UTC(), Command: command,
 		})
 	}
-	const facts = "0 of 3 price sources were fresh and agreed, but the agent needs 2. "
+	const facts = "0 of 3 price sources were fresh and agreed, but the agent needs 2 (OracleStale). "
 	for _, step := range []struct{ price, text, action string }{
 		{"", facts + "That fault still lasts", "Check the network"},
 		{"100", facts + "That fault has been over since ", "Release the agent"},

@@ -73,7 +73,7 @@ var blocks = map[Code]Row{
 	reason.PolicyUnreadable: {
 		Consequence: buysNothing,
 		Cause:       "the RiskPolicy can't be read",
-		Remedy:      "check the daemon's access to the Kubernetes API server",
+		Remedy:      "check the daemon's access to the Kubernetes API server, or on a host the policy's file",
 		Block:       Pause,
 		Notify:      AtOnce,
 		Outage:      SideEffect,
