@@ -51,7 +51,7 @@ func Cases(t *testing.T) []Case {
 	stalled.Blocks = []v1alpha1.Block{{Code: "ReduceOnly", Kind: v1alpha1.BlockLimit, Message: "m", Detail: "a typo"}}
 	stalled.Problems = []v1alpha1.Problem{{Code: "EditHeld", Message: "no edit", Detail: "a typo", NeedsFix: true}}
 	all := []Case{
-		{"drawdown", drawdown, []string{"drawdown", "--incident"}},
+		{"drawdown", drawdown, []string{"drawdown limit", "--incident"}},
 		{"daily limit", limit, []string{"daily loss limit"}},
 		{"paused", paused, []string{"is paused", "buy again"}},
 		{"halted", halted, []string{"lunch", "resume the agent"}},
