@@ -31,8 +31,8 @@ type Problem struct {
 	// detail is the last error. It may quote an exchange, a strategy or the sender of a webhook.
 	// +optional
 	Detail string `json:"detail,omitempty"`
-	// needsFix is true if a setting, a Secret or the strategy is wrong. Only such a problem makes the agent
-	// Stalled. An outage never does.
+	// needsFix is true if a setting, a Secret or the strategy is wrong. Of the problems in this list, only
+	// such a one makes the agent Stalled.
 	// +optional
 	NeedsFix bool `json:"needsFix,omitempty"`
 	// endangers is true if the position may not be sold in time because of the problem.

@@ -43,7 +43,7 @@ func (d descriptions) first(text, name string) string {
 func commandsPage(folder string) (string, error) {
 	var taud strings.Builder
 	seen := descriptions{}
-	for _, name := range []string{"taud", "taud schema", "taud allowance"} { // taud --help omits the last two
+	for _, name := range []string{"taud", "taud schema"} { // taud --help omits schema
 		section, err := seen.command(filepath.Join(folder, "taud"), name, strings.Fields(name)[1:]...)
 		if err != nil {
 			return "", err

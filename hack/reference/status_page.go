@@ -19,7 +19,7 @@ kubectl get, the [states](#states), the [conditions](#conditions), the [Events](
 [Troubleshooting](troubleshooting.md) says what to do about each problem.
 
 A change of state shows at once, and a trade within about ten seconds. The other figures are refreshed about
-once a minute.
+once a minute. While the operator is down, the status does not change, and status.daemon.reportTime shows its age.
 `
 
 const conditionsIntro = `
@@ -29,13 +29,18 @@ Each condition has a *reason*, which is a code for scripts, and a message for pe
 decision, Healthy, CanBuy and Protected are Unknown, with one of the reasons of Ready. Besides the reasons below, Ready,
 Healthy and CanBuy can have the code of a fault or of a block. [Troubleshooting](troubleshooting.md) lists those codes.
 
-Argo CD, Flux and Helm 4 judge an agent by Ready, Reconciling and Stalled. They treat a Running, Paused, Quarantined or
-Suspended agent as healthy, so pausing an agent does not block your other changes. A Stalled or Halted agent fails
+**In a script, [wait for the condition Ready](../kubernetes/install.md#change-it)** after you create or edit an agent.
+Ready is True for a Running, Paused, Quarantined or Suspended agent, and Unknown if the state is. In any other state it
+is False. Each condition has an observedGeneration, so that a wait does not pass on the status from before your edit.
+
+Flux and Helm 4 judge an agent by Ready, Reconciling and Stalled, and so does Argo CD once you have added
+[its health check](gitops.md). So pausing an agent does not block your other changes, but a Stalled or Halted agent fails
 a sync.
 
 If a setting, a Secret or the strategy is wrong, the agent is Pending, so a sync waits. After two minutes the agent is
-Stalled, and the sync fails. Any other problem, such as an exchange's maintenance, does not fail a sync, because the
-agent stays Ready. In both cases, Healthy becomes False after those two minutes, and status.problems names the cause.
+Stalled, and the sync fails. An outage that a running daemon meets, such as an exchange's maintenance, does not fail a
+sync, because the agent stays Ready. In both cases, Healthy becomes False after those two minutes, and
+status.problems names the cause.
 `
 
 const eventsIntro = `
