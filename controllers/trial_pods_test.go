@@ -384,7 +384,7 @@ func TestEditThatOvertakesARolloutKeepsTheApprovedScriptAndBuysNothing(t *testin
 	w.settle()
 	w.expectScript("overtaken", "two")
 	c := meta.FindStatusCondition(w.resource().Status.Conditions, v1alpha1.ConditionUpToDate)
-	if !strings.Contains(c.Message, "buys nothing until your edit is applied") {
+	if !strings.Contains(c.Message, "buys nothing until your edit is in force") {
 		t.Errorf("expected the limits to count as edited, found %q", c.Message)
 	}
 }

@@ -31,10 +31,9 @@ func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
 		"none": {nil, 0, allowed},
 		"a position": {[]v1alpha1.Block{position}, 0,
 			"Running False PositionOpen: a position is held; buying resumes after the sale (PositionOpen)"},
-		"a cooldown, whose message must not count down": {
+		"a cooldown": {
 			[]v1alpha1.Block{{Code: "Cooldown", Kind: v1alpha1.BlockTrade, Message: "3 ticks are left"}}, 0,
-			"Running False Cooldown: the cooldown after the last sale has not ended; buying resumes by itself " +
-				"(Cooldown)"},
+			"Running False Cooldown: 3 ticks are left; buying resumes by itself (Cooldown)"},
 		"a limit": {[]v1alpha1.Block{preflight, position}, 0,
 			"Running False PreflightFailed: the agent buys nothing until its exchange account has passed the checks " +
 				"for live trading (fee: too low). Correct what the checks have found. " +

@@ -25,9 +25,9 @@ func TestHaltSaysWhoCausedItAndWhatEndsIt(t *testing.T) {
 		want            string
 	}{
 		"a user": {"HaltOrdered", "lunch", &halt{By: "User", Note: "lunch", EndsWith: "Resume"},
-			`a user has halted it with the note "lunch". Review the reason for the halt` + resume},
+			`a user has halted it with the note "lunch". Make sure that it is safe to trade` + resume},
 		"a user without a note": {"HaltOrdered", "ordered by the user", &halt{By: "User", EndsWith: "Resume"},
-			"a user has halted it. Review the reason for the halt" + resume},
+			"a user has halted it. Make sure that it is safe to trade" + resume},
 		"the daemon": {"HaltOrdered", "a sell is unknown", &halt{By: "Daemon", EndsWith: "Resume"},
 			"the daemon has halted itself, as its books may be wrong (HaltOrdered: a sell is unknown). " +
 				"Make sure that your account at the exchange matches the agent's position" + resume},

@@ -99,7 +99,13 @@ func newSettingWarnings(r *v1alpha1.Report, template string, recorded *v1alpha1.
 		return nil
 	}
 	recorded.SettingWarnings = template
-	message := "The agent runs, but may not trade as you expect. " + strings.Join(r.SettingWarnings, ". ") + "."
+	message := "The agent runs, but may not trade as you expect."
+	for _, text := range r.SettingWarnings {
+		if !strings.HasPrefix(text, "spec.") { // The name of a field keeps its case.
+			text = capitalized(text)
+		}
+		message += " " + text + "."
+	}
 	return []Event{{warning, EventSettingWarning, "CheckSettings", message}}
 }
 

@@ -40,6 +40,10 @@ func upToDate(v view) metav1.Condition {
 		c.Status = metav1.ConditionUnknown
 		c.Reason = reason
 		c.Message = message
+	case editWaits(v) != "":
+		c.Status = metav1.ConditionFalse
+		c.Reason = reasonEditWaits
+		c.Message = editWaits(v)
 	case v.done.ResizeError != "":
 		c.Reason = plan.ReasonVolumeTooSmall
 		c.Message = "the manifest is applied, but the ledger's volume could not be expanded. Revert " +
@@ -53,6 +57,22 @@ func upToDate(v view) metav1.Condition {
 			v.o.TauDaemon.Generation)
 	}
 	return c
+}
+
+// reasonEditWaits (UpToDate): the pod has your edit, but the daemon applies a part of it, such as a
+// lower position limit, only once the open trade has ended. Ready stays True meanwhile.
+const reasonEditWaits = "EditWaits"
+
+// editWaits describes the part of an edit that waits for the end of the trade, or returns "".
+func editWaits(v view) string {
+	if r := v.o.ReportState.Current(); r != nil {
+		for _, b := range r.Blocks {
+			if b.Code == reasonEditWaits {
+				return withCommand(v, r, b).String()
+			}
+		}
+	}
+	return ""
 }
 
 // notStarted: the pod has this generation, but no daemon has reported from it, so it may not work.

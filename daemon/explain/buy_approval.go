@@ -106,7 +106,7 @@ func Quotation(excerpt string) string {
 
 // deniedUntil describes the block ApprovalDenied, which ends at a Unix time in milliseconds.
 func deniedUntil(ms int64) string {
-	return "the owner denied the buy, so the agent does not ask again before " + timeOfDay(ms)
+	return "the last buy was denied, and the agent does not ask for approval again before " + timeOfDay(ms)
 }
 
 // timeOfDay formats a Unix time in milliseconds.

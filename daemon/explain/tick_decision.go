@@ -18,6 +18,9 @@ type Explanation struct {
 	// them. It does not depend on the wording, and its form is not stable.
 	Code string
 
+	// Cause is the code of the reason that the text gives for a sale or for not buying, or "".
+	Cause reason.Code
+
 	label, text string
 	waits       bool // an exit has no order yet, and the record shows no obstacle
 }
@@ -134,7 +137,9 @@ func withCode(text string, code reason.Code) string {
 // notBuying gives the clause why as the reason that the tick t has not bought.
 func notBuying(t *core.Tick, cause reason.Code, why string) phrase {
 	why = withCode(why, cause)
-	if t.Facts.Want == core.Flat && t.Facts.WantWhy == "" { // the strategy itself wanted no buy
+	got := t.Signal()
+	keeps := got != nil && got.Want == core.Keep && !deniedAtOnce(got) && t.Facts.Long == nil
+	if (t.Facts.Want == core.Flat || keeps) && t.Facts.WantWhy == "" { // the strategy itself wanted no buy
 		text := Sentences(nothingHeld, "a buy would be blocked, because "+why)
 		return phrase{code: wouldBlock, text: text, cause: cause}
 	}
@@ -165,6 +170,7 @@ func (u Units) describeTick(t *core.Tick, result phrase) Explanation {
 	}
 	return Explanation{
 		Code:  strings.Join(codes, " "),
+		Cause: result.cause,
 		label: fmt.Sprintf("tick %d", t.Tick),
 		text:  Sentences(clauses...),
 		waits: result.code == exitWaits,
@@ -308,7 +314,8 @@ func (u Units) whyFlat(t *core.Tick) phrase {
 func (u Units) describeRequest(r *core.BuyRequest) string {
 	until := timeOfDay(r.Expires)
 	if r.Approved {
-		return fmt.Sprintf("the price was outside the band of the approved buy at %s, which lapses at %s",
+		return fmt.Sprintf("not buying yet, because the price has moved too far from the approved %s. "+
+			"The agent buys if the price returns before %s",
 			u.price(r.Ask), until)
 	}
 	return fmt.Sprintf("asked for approval to buy %s at about %s, with a deadline of %s",

@@ -234,9 +234,9 @@ func TestReleaseOfAnIncident(t *testing.T) {
 	}{
 		"without its name": {command.Request{Control: controlcmd.Resume}, false,
 			"still quarantined, because the account holds less than the agent bought (BalanceLow); " +
-				"resume --incident q4 ends it", false},
+				"resume alone does not end a quarantine, but resume --incident q4 ends it", false},
 		"the named one": {command.Request{Control: controlcmd.Resume, Argument: "q4"}, true,
-			"quarantine q4 (BalanceLow) ends at tick 7", true},
+			"quarantine q4 (BalanceLow) ends at tick 7, which is the next one", true},
 		"one that it is not": {command.Request{Control: controlcmd.Resume, Argument: "q3"}, false,
 			"nothing was released, because the incident is q4 (BalanceLow), not q3", false},
 		"one, as if it were a halt": {command.Request{Control: controlcmd.Resume, Argument: "halt"}, false,
@@ -292,7 +292,7 @@ func TestPlainResumeEndsAPauseAndKeepsADrawdown(t *testing.T) {
 	given := request(r, data, command.Request{Control: controlcmd.Resume})
 	r.Tick(1)
 	want := "the pause has ended; still quarantined, because the drawdown limit is reached (MaxDrawdown); " +
-		"resume --incident " +
+		"resume alone does not end a quarantine, but resume --incident " +
 		before.Quarantine.Incident + " ends it"
 	if a := answered(r, given); !a.Done || a.Text != want {
 		t.Errorf("expected %q, found %+v", want, a)
@@ -406,7 +406,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	idle("after a restart")
 	released := request(r, data, command.Request{Control: controlcmd.Resume})
 	r.Tick(1)
-	if a := answered(r, released); !a.Done || a.Text != "the pause that began with flatten has ended" {
+	if a := answered(r, released); !a.Done || a.Text != "the pause that followed the command flatten has ended" {
 		t.Fatalf("expected a release, found %+v", a)
 	}
 	r.Until("a buy after the release", 21, r.Holding)

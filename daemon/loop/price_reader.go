@@ -116,7 +116,7 @@ func (p *prices) noteQuorum(quotes []guard.Quote, ms int64, ok bool) {
 	p.noQuorum = "the sources do not agree"
 	for i := range quotes {
 		if why := explain.Source(&p.params.Freshness, i, &quotes[i], ms); why != "" {
-			p.noQuorum = "source " + quotes[i].Source + ": " + why
+			p.noQuorum = "source " + quotes[i].Source + ": " + explain.SourceError(why)
 			p.sourceErr = quotes[i].Err
 			return
 		}

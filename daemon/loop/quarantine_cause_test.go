@@ -22,9 +22,9 @@ func TestQuarantineNamesItsFactsAndSaysWhenItsFaultIsOver(t *testing.T) {
 	}
 	const facts = "0 of 3 price sources were fresh and agreed, but the agent needs 2 (OracleStale). "
 	for _, step := range []struct{ price, text, action string }{
-		{"", facts + "That fault still lasts", "Check the network"},
+		{"", facts + "That fault is still present", "Check the network"},
 		{"100", facts + "That fault has been over since ", "Release the agent"},
-		{"", facts + "That fault still lasts", "Check the network"},
+		{"", facts + "That fault is still present", "Check the network"},
 	} {
 		r.Price = func(uint64) string { return step.price }
 		r.Tick(5)

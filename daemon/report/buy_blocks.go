@@ -49,11 +49,11 @@ func (r *Reporter) blocks(run loop.RunStatus, report *v1alpha1.Report) (all []v1
 	for _, b := range blocks {
 		switch b.Code {
 		case reason.Quarantined:
-			if q := &run.State.Quarantine; q.Active && q.Reason == core.RiskHalted {
-				b.Message = fmt.Sprintf("the agent is quarantined (%s; risk.maxDrawdownBps is %d)",
-					cmp.Or(report.Quarantine.Cause, explain.Meaning(q.Reason)), run.Boot.Params.Risk.MaxDrawdownBps)
-			} else if cause := report.Quarantine.Cause; cause != "" {
+			if cause := report.Quarantine.Cause; cause != "" {
 				b.Message = explain.WithDetail("the agent is quarantined", cause)
+			} else if q := &run.State.Quarantine; q.Active && q.Reason == core.RiskHalted {
+				b.Message = fmt.Sprintf("the agent is quarantined (%s; risk.maxDrawdownBps is %d)",
+					explain.Meaning(q.Reason), run.Boot.Params.Risk.MaxDrawdownBps)
 			}
 		case reason.Paused:
 			if run.PausedByRecovery() {
@@ -97,14 +97,14 @@ func (r *Reporter) blocks(run loop.RunStatus, report *v1alpha1.Report) (all []v1
 	return all
 }
 
-// explainLatest explains the newest tick, with the first of the blocks as its reason for not buying.
-func explainLatest(u explain.Units, t *core.Tick, blocks []v1alpha1.Block) string {
+// ExplainLatest explains the newest tick, with the first of the blocks as its reason for not buying.
+func ExplainLatest(u explain.Units, t *core.Tick, blocks []v1alpha1.Block) explain.Explanation {
 	var b v1alpha1.Block
 	if len(blocks) > 0 {
 		b = blocks[0]
 	}
 	first := explain.Block{Code: reason.Code(b.Code), Message: b.Message, Detail: b.Detail, Remedy: b.Remedy}
-	return u.Latest(t, first, b.Notice).String()
+	return u.Latest(t, first, b.Notice)
 }
 
 // describeCooldown says when the cooldown ends. It returns "" if ticks are so frequent that their count is

@@ -103,7 +103,7 @@ func TestNextStepComesFromTheFault(t *testing.T) {
 		want   string
 	}{
 		{"Halted", "Halted", v1alpha1.Report{Phase: "Halted", Reason: "HaltOrdered", Halt: resume},
-			"Review the reason for the halt, and then resume the agent: kubectl tau resume model"},
+			"Make sure that it is safe to trade, and then resume the agent: kubectl tau resume model"},
 		{"Halted", "Halted", v1alpha1.Report{Phase: "Halted", Reason: "LedgerLocked", Halt: restart},
 			"Stop that daemon. Then restart the daemon: kubectl tau restart model"},
 		{"Pending", "AnotherAccount", v1alpha1.Report{}, "Put the right API key back"},

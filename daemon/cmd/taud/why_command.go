@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -21,6 +22,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/loop/trace"
+	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -32,7 +34,8 @@ func whyCommand() *cobra.Command {
 		Use: "why", Short: "Explain what the agent did at a tick, or why it did nothing", Args: cobra.NoArgs,
 		Long: "Explain a tick: what the strategy wanted, and what the agent did or why it did nothing.\n" +
 			"Anything that the agent did before the next tick, such as a sale at the stop-loss, is listed too.\n" +
-			"The command reads only the ledger, so it works whether or not the daemon is running.",
+			"The command reads the ledger, so it works whether or not the daemon is running. For the last tick, it\n" +
+			"also asks a running daemon what blocks buys now.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			// In a pod this runs in the daemon's container, and garbage must not take the daemon's memory.
 			defer debug.SetGCPercent(debug.SetGCPercent(10))
@@ -46,6 +49,12 @@ func whyCommand() *cobra.Command {
 				prefix := of.String() + ", "
 				if state.InPod() { // kubectl tau why names the agent itself
 					prefix = ""
+				}
+				q.current = nil
+				if q.tick == 0 {
+					if s := statusOf(c.Context(), &a, of); s.Ready() {
+						q.current = s.Report
+					}
 				}
 				return q.answer(c.OutOrStdout(), prefix, explain.UnitsOf(string(of.Market)), of.LedgerDir)
 			})
@@ -63,6 +72,8 @@ func whyCommand() *cobra.Command {
 type question struct {
 	tick          uint64
 	specs, asJSON bool
+	// current is the report of the running daemon if the question is about the last tick, and otherwise nil.
+	current *v1alpha1.Report
 }
 
 // answer explains the tick of the ledger in dir.
@@ -75,7 +86,7 @@ func (q *question) answer(w io.Writer, prefix string, units explain.Units, dir s
 	if q.tick == 0 {
 		asOf = time.Now()
 	}
-	lines, err := explainTick(prefix, units, dir, rec, asOf)
+	lines, err := q.explainTick(prefix, units, dir, rec, asOf)
 	var inside *trace.Tick
 	if q.specs && err == nil {
 		inside, err = replay.Trace(dir, rec)
@@ -101,7 +112,7 @@ func (q *question) answer(w io.Writer, prefix string, units explain.Units, dir s
 }
 
 // explainTick explains the tick with the record rec. After an error it returns the lines so far.
-func explainTick(
+func (q *question) explainTick(
 	prefix string, units explain.Units, dir string, rec *ledger.Record, asOf time.Time,
 ) (lines []string, _ error) {
 	found, err := replay.DecodeTick(rec)
@@ -112,13 +123,20 @@ func explainTick(
 	losses := after.losses
 	units.TickMS = after.intervalMS
 	steps, err := explainSteps(units, dir, rec.Seq+1)
-	first := whyLineOf(prefix, units.TickWithLosses(found, losses.NotBuying))
-	for i, each := range append([]whyLine{first}, steps...) {
+	told := units.TickWithLosses(found, losses.NotBuying)
+	if q.current != nil && q.current.Tick == int64(found.Tick) {
+		told = report.ExplainLatest(units, found, q.current.Blocks)
+	}
+	for i, each := range append([]whyLine{whyLineOf(prefix, told)}, steps...) {
 		line := each.latest
 		if i < len(steps) {
 			line = each.superseded
 		}
 		lines = append(lines, terminal.Line(line))
+	}
+	if r := q.current; r != nil && len(r.Blocks) > 0 && r.Position.Quantity == "0" &&
+		r.Blocks[0].Code != string(told.Cause) { // as after a sale, or a pause, since that tick
+		lines = append(lines, terminal.Line("Buys are blocked now, because "+r.Blocks[0].String()+"."))
 	}
 	if after.burn != "" {
 		lines = append(lines, terminal.Line(after.burn))

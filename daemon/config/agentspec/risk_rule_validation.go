@@ -86,11 +86,11 @@ func RuleSources(given []v1alpha1.Rule) []rules.Source {
 func ProveRules(given []v1alpha1.Rule, a *rules.Agent, filesFrom string) (_ []rules.Rule, p Problems) {
 	proven, refused := rules.Compile(RuleSources(given), a)
 	for _, e := range refused {
-		field := fmt.Sprintf("spec.risk.rules[%d].%s", e.Index, e.Field)
 		if rules.IsFile(e.Name) {
-			field = filesFrom
+			p.Add(filesFrom, "%v", e)
+			continue
 		}
-		p.Add(field, "%v", e)
+		p.Add(fmt.Sprintf("spec.risk.rules[%d].%s", e.Index, e.Field), "the rule %q has a mistake (%v)", e.Name, e.Err)
 	}
 	return proven, p
 }

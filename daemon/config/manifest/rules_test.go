@@ -58,7 +58,7 @@ func TestRulesOfTheDocsAreProven(t *testing.T) {
 
 func TestOnlyBadRulesAreLeftOutForADaemon(t *testing.T) {
 	for risk, want := range map[string]string{
-		"rules: [{name: a, when: lots, for: 1h}]":       "agent.yaml:7: spec.risk.rules[0].when: a: ",
+		"rules: [{name: a, when: lots, for: 1h}]":       "agent.yaml:7: spec.risk.rules[0].when: the rule \"a\" has",
 		"rules: [{name: a, when: holding, then: Sell}]": "spec.risk.rules[0].then",
 		"rules: [{name: a, once: lost}]":                "spec.risk.rules[0].once",
 		"rules: [{name: a, tau: x, for: 1h}]":           "for needs when",

@@ -29,7 +29,7 @@ var blocks = map[Code]Row{
 		Cause:       "the agent was told to end its position and pause",
 		Remedy:      "resume the agent when you want it to buy again",
 		Command:     "resume",
-		AllClear:    "The pause that began with flatten has ended.",
+		AllClear:    "The pause that followed the command flatten has ended.",
 		Ends:        ByUser,
 		Block:       Pause,
 		SameAs:      reason.Paused,
@@ -184,7 +184,7 @@ var blocks = map[Code]Row{
 		Remedy:      "review the trades. Neither waiting nor resume resets this limit",
 		AllClear:    "The total loss limit allows buys again.",
 		Ends:        ByUser,
-		Explains:    []Code{reason.MaxDailyLoss},
+		Explains:    []Code{reason.MaxDailyLoss, reason.MaxTradesPerDay},
 		Notify:      AtOnce,
 	},
 	reason.MaxTradesPerDay: {
@@ -298,14 +298,14 @@ var blocks = map[Code]Row{
 	reason.ApprovalDenied: {
 		Consequence: buysNothing,
 		Cause:       "the owner denied the buy",
-		Remedy:      "the agent may ask again once that request would have expired",
+		Remedy:      "that wait ends by itself",
 		Block:       Trade,
 		Ends:        ByItself,
 	},
 	reason.StoppedOut: {
 		Consequence: buysNothing,
-		Cause:       "after a stop-loss, the agent buys again only once the strategy has said keep or flat",
-		Remedy:      "if the strategy only ever says long, change it",
+		Cause:       `a stop sold the last position, and the strategy must first respond "keep" or "flat"`,
+		Remedy:      `if the strategy always responds "long", make it respond "keep" once after a sale`,
 		Block:       Trade,
 	},
 	reason.LevelReached: {

@@ -48,7 +48,7 @@ func Describe(r *v1alpha1.Report) Text {
 			t.Cause += ` with the note "` + halt.Note + `"`
 		}
 		t.Detail = ""
-		t.Remedy = "review the reason for the halt"
+		t.Remedy = "make sure that it is safe to trade"
 	case halt.By == v1alpha1.HaltByOperator:
 		t.Cause = "the operator has halted it"
 		t.HasHashes = true

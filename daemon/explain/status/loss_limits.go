@@ -90,6 +90,10 @@ func DescribeLosses(u explain.Units, r *v1alpha1.LossReport, now time.Time, flat
 		daily: Used(u, r.LostInDay, r.MaxLossPerDay) + " of the daily loss limit is used",
 		spent: u.Money(r.LostInTotal) + " lost, against a limit of " + u.Money(r.MaxTotalLoss),
 	}
+	if Exceeds(r.LostInDay, r.MaxLossPerDay) {
+		t.daily = "the loss of " + u.Money(r.LostInDay) + " in 24 hours exceeds the daily loss limit of " +
+			u.Money(r.MaxLossPerDay)
+	}
 	if gain, gained := strings.CutPrefix(r.LostInTotal, "-"); gained {
 		t.Total += "; your net gain of " + u.Money(gain) + " would have to be lost first"
 	}
@@ -110,7 +114,8 @@ func DescribeLosses(u explain.Units, r *v1alpha1.LossReport, now time.Time, flat
 		t.AtRisk = "if it is sold as planned, the open position loses at most " + u.Money(r.Reserved)
 	}
 	if Exceeds(r.LostInDay, r.MaxLossPerDay) || Exceeds(r.LostInTotal, r.MaxTotalLoss) {
-		t.Exceeded = "a loss can exceed its limit if the price jumps past the stop, or the limit is lowered"
+		t.Exceeded = "the loss is above its limit, which can happen if the price jumps past the stop, " +
+			"or a limit is lowered"
 	}
 	if r.Overcommitted {
 		t.Overcommitted = "the position can lose more than the limits have left, and a limit never sells; " +

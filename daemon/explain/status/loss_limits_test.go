@@ -53,7 +53,7 @@ func TestLossesInWords(t *testing.T) {
 			"total loss limit: 0 of 150 USD used; your net gain of 0.46 USD would have to be lost first|" +
 			"if it is sold as planned, the open position loses at most 29.72 USD"},
 		{losses("31", "31", "0", "0", 0), "daily loss limit: 31 of 30 USD used|total loss limit: 31 of 150 USD used|" +
-			"a loss can exceed its limit if the price jumps past the stop, or the limit is lowered"},
+			"the loss is above its limit, which can happen if the price jumps past the stop, or a limit is lowered"},
 		{overcommitted, unused + "|if it is sold as planned, the open position loses at most 45 USD|" +
 			"the position can lose more than the limits have left, and a limit never sells; tool flatten sells it"},
 	} {

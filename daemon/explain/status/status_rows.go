@@ -117,6 +117,9 @@ func (a *Agent) BlocksOf(r *v1alpha1.Report) (all []string) {
 	for _, b := range blocks {
 		if b.Kind != v1alpha1.BlockTrade || waits[b.Code] != "" || b.Code == string(reason.EditWaits) {
 			b.Remedy = Remedy(r, b, a.Command)
+			if b.Kind == v1alpha1.BlockTrade && explain.Line(b.Remedy) == a.Verdict.Action { // "to do" has it.
+				b.Remedy = ""
+			}
 			all = append(all, b.String())
 		}
 	}
@@ -197,7 +200,8 @@ func (a *Agent) addDecision(t *table, now time.Time) {
 func Request(u explain.Units, r *v1alpha1.BuyRequest) string {
 	until := r.Expires.UTC().Format("2 Jan 15:04:05 UTC")
 	if r.Approved {
-		return "The buy is approved, and waits for the price to return to the band until " + until + "."
+		return "The buy is approved, but the price has moved too far. It is made if the price returns before " +
+			until + "."
 	}
 	return u.Question(r.Quantity, r.Price) + " It waits for approval until " + until + "."
 }

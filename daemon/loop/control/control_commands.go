@@ -134,7 +134,7 @@ func (h *Handler) resume(c *core.Command, before *core.State) (r response) {
 	}
 	switch {
 	case ended && before.Latch.Flattened:
-		text = append(text, "the pause that began with flatten has ended")
+		text = append(text, "the pause that followed the command flatten has ended")
 	case ended && before.Latch.Paused:
 		text = append(text, "the pause has ended")
 	}
@@ -144,10 +144,11 @@ func (h *Handler) resume(c *core.Command, before *core.State) (r response) {
 	case named != "" && q.Active && named == q.Incident:
 		r.Done = true
 		r.releases = true
-		text = append(text, fmt.Sprintf("quarantine %s (%s) ends at tick %d",
+		text = append(text, fmt.Sprintf("quarantine %s (%s) ends at tick %d, which is the next one",
 			q.Incident, cause, h.State.Tick+1))
 	case named == "" && q.Active:
-		text = append(text, fmt.Sprintf("still quarantined, because %s (%s); resume --incident %s %s",
+		text = append(text, fmt.Sprintf("still quarantined, because %s (%s); resume alone does not end a quarantine, "+
+			"but resume --incident %s %s",
 			explain.Meaning(q.Reason), cause, q.Incident, explain.Release(q.Reason)))
 	case named != "" && q.Active:
 		text = append(text, fmt.Sprintf("nothing was released, because the incident is %s (%s), not %s",

@@ -10,7 +10,7 @@ status:
       Keep the volume, and restore the ledger as described in docs/kubernetes/recovery.md
     observedGeneration: 3
     reason: Halted
-    status: Unknown
+    status: "False"
     type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the agent neither buys nor sells, because its ledger is damaged or incomplete.

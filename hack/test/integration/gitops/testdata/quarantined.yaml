@@ -26,8 +26,8 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'the agent is quarantined (OracleStale: too few price sources agreed).
-      It buys again by itself once the fault is over'
+    message: 'the daemon is running, but the agent is quarantined (OracleStale: too
+      few price sources agreed). It buys again by itself once the fault is over'
     observedGeneration: 3
     reason: Quarantined
     status: "True"
