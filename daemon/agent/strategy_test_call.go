@@ -68,7 +68,8 @@ func (s *Setup) TryProgram(ctx context.Context) error {
 	case output.DeniedSocket():
 		return fmt.Errorf("%w, because the program needs the network", ErrNotTried)
 	}
-	return &TestCallError{Cause: "the strategy failed a test call with made-up bars: " + failure, Output: output.Lines()}
+	cause := "the strategy failed a test call with made-up bars: " + failure
+	return &TestCallError{Cause: cause, Output: output.Lines()}
 }
 
 // TestCallError is the failure of a test call.

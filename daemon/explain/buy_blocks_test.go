@@ -51,7 +51,7 @@ func TestBlocksListsEverythingThatBlocksBuys(t *testing.T) {
 	}}
 	want := []string{
 		"-1 the agent is quarantined (the drawdown limit is reached)",
-		"0 no source has a fresh price | a failed: refused; b failed: timeout",
+		"0 no source has a fresh price | source a failed: refused; source b failed: timeout",
 		"0 it is closed until 9:00",
 		"0 the specs are not proven",
 		"0 the Tau binary does not work | exit 1",

@@ -233,8 +233,8 @@ func TestReleaseOfAnIncident(t *testing.T) {
 		released bool
 	}{
 		"without its name": {command.Request{Control: controlcmd.Resume}, false,
-			"still quarantined, because the account holds less than the agent bought (BalanceLow); " +
-				"resume alone does not end a quarantine, but resume --incident q4 ends it", false},
+			"still quarantined, because the account holds less than the agent bought (BalanceLow). " +
+				"A quarantine needs its ID, so only resume --incident q4 ends it", false},
 		"the named one": {command.Request{Control: controlcmd.Resume, Argument: "q4"}, true,
 			"quarantine q4 (BalanceLow) ends at tick 7, which is the next one", true},
 		"one that it is not": {command.Request{Control: controlcmd.Resume, Argument: "q3"}, false,
@@ -291,8 +291,8 @@ func TestPlainResumeEndsAPauseAndKeepsADrawdown(t *testing.T) {
 	}
 	given := request(r, data, command.Request{Control: controlcmd.Resume})
 	r.Tick(1)
-	want := "the pause has ended; still quarantined, because the drawdown limit is reached (MaxDrawdown); " +
-		"resume alone does not end a quarantine, but resume --incident " +
+	want := "the pause has ended; still quarantined, because the drawdown limit is reached (MaxDrawdown). " +
+		"A quarantine needs its ID, so only resume --incident " +
 		before.Quarantine.Incident + " ends it"
 	if a := answered(r, given); !a.Done || a.Text != want {
 		t.Errorf("expected %q, found %+v", want, a)
@@ -406,7 +406,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	idle("after a restart")
 	released := request(r, data, command.Request{Control: controlcmd.Resume})
 	r.Tick(1)
-	if a := answered(r, released); !a.Done || a.Text != "the pause that followed the command flatten has ended" {
+	if a := answered(r, released); !a.Done || a.Text != "the pause has ended" {
 		t.Fatalf("expected a release, found %+v", a)
 	}
 	r.Until("a buy after the release", 21, r.Holding)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
 func TestWhyShowsTheLossLimitsAsTheyStoodAfterTheTick(t *testing.T) {
@@ -72,4 +74,25 @@ func TestWhyDoesNotTakeAWrongFolderForANewAgent(t *testing.T) {
 	if code == 0 || !strings.Contains(stderr, "is not a ledger") {
 		t.Errorf("want a failure that names the mistake, got exit %d and %q", code, stderr)
 	}
+}
+
+// The built-in signal wants no buy at these ticks, so their records give no reason for not buying.
+func TestWhyNamesTheFirstBlockOfARunningDaemon(t *testing.T) {
+	h := host{t, t.TempDir()}
+	put(t, h.dir, "agent.yaml", configtest.Admitted(`tick: {interval: 1h}
+economics: {tradeQuantity: "1"}`))
+	daemon := h.taud("run")
+	if err := daemon.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = errors.Join(daemon.Process.Kill(), daemon.Wait()) }() // Wait reports the kill.
+	prints := func(command, text string) func() bool {
+		return func() bool {
+			_, out, _ := exited(t, h.taud(command))
+			return strings.Contains(out, text)
+		}
+	}
+	waitFor(t, "the first tick", prints("why", "tick 1"))
+	h.expect("pause", 0)
+	waitFor(t, "the pause as the reason", prints("why", "(Paused)"))
 }

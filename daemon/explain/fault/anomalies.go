@@ -102,7 +102,7 @@ var anomalies = map[Code]Row{
 	NoVerdict: {
 		Consequence: quarantined,
 		Cause:       "the Tau specs returned no decision",
-		Remedy:      "if this lasts, correct the cause of that failure. The daemon keeps trying to start the Tau binary",
+		Remedy:      "if this lasts, correct the cause of that failure. The daemon keeps trying to start Tau",
 		Persists:    true,
 	},
 	EngineDisagreement: {

@@ -29,7 +29,7 @@ var blocks = map[Code]Row{
 		Cause:       "the agent was told to end its position and pause",
 		Remedy:      "resume the agent when you want it to buy again",
 		Command:     "resume",
-		AllClear:    "The pause that followed the command flatten has ended.",
+		AllClear:    "The pause has ended.",
 		Ends:        ByUser,
 		Block:       Pause,
 		SameAs:      reason.Paused,
@@ -181,11 +181,12 @@ var blocks = map[Code]Row{
 	reason.MaxTotalLoss: {
 		Consequence: buysNothing,
 		Cause:       "the total loss limit is reached",
-		Remedy:      "review the trades. Neither waiting nor resume resets this limit",
-		AllClear:    "The total loss limit allows buys again.",
-		Ends:        ByUser,
-		Explains:    []Code{reason.MaxDailyLoss, reason.MaxTradesPerDay},
-		Notify:      AtOnce,
+		Remedy: "review the trades. This limit never resets, so only an edit of risk.maxTotalLoss " +
+			"allows buys again",
+		AllClear: "The total loss limit allows buys again.",
+		Ends:     ByUser,
+		Explains: []Code{reason.MaxDailyLoss, reason.MaxTradesPerDay},
+		Notify:   AtOnce,
 	},
 	reason.MaxTradesPerDay: {
 		Consequence: buysNothing,
@@ -304,9 +305,10 @@ var blocks = map[Code]Row{
 	},
 	reason.StoppedOut: {
 		Consequence: buysNothing,
-		Cause:       `a stop sold the last position, and the strategy must first respond "keep" or "flat"`,
-		Remedy:      `if the strategy always responds "long", make it respond "keep" once after a sale`,
-		Block:       Trade,
+		Cause: "after a stop-loss, the strategy must stop asking to buy at least once before the agent " +
+			"buys again",
+		Remedy: `if your strategy always asks to buy, make it respond "flat" (no position) once after a sale`,
+		Block:  Trade,
 	},
 	reason.LevelReached: {
 		Consequence: buysNothing,

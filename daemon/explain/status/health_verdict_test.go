@@ -66,7 +66,7 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 		"bad|The agent gets no trading signals, because its strategy gives no valid response|Check the strategy": {
 			Losses: lost, Blocks: blocks("MaxDailyLoss"), Problems: []v1alpha1.Problem{{Code: "StrategyDown"}},
 		},
-		"bad|Quarantined until you release the agent|Review the trades. Then release the agent: resume --incident q6|": {
+		"bad|Quarantined until you release the agent|Review the trades. Then release the agent: resume --incident q6": {
 			Quarantine: v1alpha1.QuarantineReport{
 				Active: true, Reason: "RiskHalted", Incident: "q6", Release: v1alpha1.ReleaseManual,
 			},

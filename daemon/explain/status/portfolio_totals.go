@@ -76,10 +76,12 @@ func (a *Amounts) Add(b Amounts) {
 // Headings name the columns of Amounts.Cells. A heading has the same meaning in every table.
 var Headings = []string{"EQUITY", "HELD", "OPEN PNL", "TODAY", "PNL", "DAILY LIMIT USED"}
 
-// Known reports whether the figure under Headings[column] is known. Nothing is used of no daily limit.
+// Known reports whether the figure under Headings[column] is known. Without a daily limit, the last
+// column shows that limit itself.
 func (a *Amounts) Known(column int) bool {
 	amount := a.all()[column]
-	if amount == &a.LostInDay && (a.MaxLossPerDay == v1alpha1.Unlimited || a.MaxLossPerDay == v1alpha1.QuantityUnknown) {
+	noLimit := a.MaxLossPerDay == v1alpha1.Unlimited || a.MaxLossPerDay == v1alpha1.QuantityUnknown
+	if amount == &a.LostInDay && noLimit {
 		amount = &a.MaxLossPerDay
 	}
 	return *amount != v1alpha1.QuantityUnknown

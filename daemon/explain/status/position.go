@@ -98,7 +98,7 @@ func Terms(u explain.Units, r *v1alpha1.BuyRequest) string {
 		loss = "it can lose up to " + u.Money(r.WorstLoss)
 	}
 	if loss != "" && r.StopPrice != "" {
-		loss += ", or all of it if the price jumps past the stop"
+		loss += ", or its whole cost if the price jumps past the stop"
 	}
 	return explain.Sentences(terms, levels, loss)
 }

@@ -41,7 +41,7 @@ func TestOpenResultHasItsSignAndShare(t *testing.T) {
 
 func TestTermsNameTheWorstCase(t *testing.T) {
 	const buy = "That is 2 ETH at about 100 USD (at most 101 USD). "
-	const gap = " It can lose up to 14 USD, or all of it if the price jumps past the stop."
+	const gap = " It can lose up to 14 USD, or its whole cost if the price jumps past the stop."
 	for levels, want := range map[[2]string]string{
 		{"95", "120"}: buy + "Its stop is 95 USD, and its target 120 USD." + gap,
 		{"95", ""}:    buy + "Its stop is 95 USD." + gap,

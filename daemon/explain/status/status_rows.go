@@ -200,7 +200,7 @@ func (a *Agent) addDecision(t *table, now time.Time) {
 func Request(u explain.Units, r *v1alpha1.BuyRequest) string {
 	until := r.Expires.UTC().Format("2 Jan 15:04:05 UTC")
 	if r.Approved {
-		return "The buy is approved, but the price has moved too far. It is made if the price returns before " +
+		return "The buy is approved, but the price has moved too far. The agent buys if the price returns before " +
 			until + "."
 	}
 	return u.Question(r.Quantity, r.Price) + " It waits for approval until " + until + "."

@@ -160,7 +160,7 @@ func (h *Handler) approvalResult(id string, t *Tick) command.Response {
 	case open != nil && open.ID == id:
 		return command.Response{Done: true, Text: fmt.Sprintf(
 			"approved, but not bought yet, because the price has moved too far, from %s to %s. "+
-				"It buys if the price is back at a tick before %s",
+				"The agent buys if the price returns before %s",
 			h.units.Price(open.Ask.String()), h.units.Price(d.Facts.Ask().String()),
 			time.UnixMilli(open.Expires).UTC().Format("15:04:05 UTC"))}
 	}

@@ -132,10 +132,7 @@ func (h *Handler) resume(c *core.Command, before *core.State) (r response) {
 		const longest = 80 // bytes; what stays in effect must fit into a report too
 		text = append(text, "the halt has ended ("+clip.Bytes(before.Halted, longest)+")")
 	}
-	switch {
-	case ended && before.Latch.Flattened:
-		text = append(text, "the pause that followed the command flatten has ended")
-	case ended && before.Latch.Paused:
+	if ended && (before.Latch.Flattened || before.Latch.Paused) {
 		text = append(text, "the pause has ended")
 	}
 	r.Done = len(text) > 0
@@ -147,8 +144,8 @@ func (h *Handler) resume(c *core.Command, before *core.State) (r response) {
 		text = append(text, fmt.Sprintf("quarantine %s (%s) ends at tick %d, which is the next one",
 			q.Incident, cause, h.State.Tick+1))
 	case named == "" && q.Active:
-		text = append(text, fmt.Sprintf("still quarantined, because %s (%s); resume alone does not end a quarantine, "+
-			"but resume --incident %s %s",
+		text = append(text, fmt.Sprintf("still quarantined, because %s (%s). A quarantine needs its ID, so only "+
+			"resume --incident %s %s",
 			explain.Meaning(q.Reason), cause, q.Incident, explain.Release(q.Reason)))
 	case named != "" && q.Active:
 		text = append(text, fmt.Sprintf("nothing was released, because the incident is %s (%s), not %s",

@@ -76,7 +76,7 @@ func beginsFormula(text string) bool {
 // beginsTime reports whether the text after a bracket is the time of a stream, as in o1[t].
 func beginsTime(text string) bool {
 	index, _, closed := strings.Cut(text, "]")
-	return closed && len(index) == 1 && strings.Contains("tn0123456789", index)
+	return closed && len(index) == 1 && strings.ContainsAny(index, "tn0123456789")
 }
 
 // skipKeywords skips "always", "r" or "run", and an "always" after the last two.

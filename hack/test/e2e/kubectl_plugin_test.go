@@ -88,7 +88,7 @@ func TestPluginForKubectl(t *testing.T) {
 		return strings.HasPrefix(td.Status.Verb.Incident, "m2")
 	})
 	says("kubectl tau resume "+name, "status", name)
-	says("the pause that followed the command flatten has ended", "resume", name)
+	says("the pause has ended", "resume", name)
 	says("restarted", "restart", name)
 	waitReady(t, name)
 	says("c2sp.org/tlog-proof", "ledger", "prove", name, "1") // a checkpoint covers it

@@ -6,8 +6,8 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'the agent is quarantined (OracleStale: too few price sources agreed);
-      it buys again by itself once the fault is over (Quarantined)'
+    message: 'the agent is quarantined (OracleStale: too few price sources agreed).
+      It buys again by itself once the fault is over'
     observedGeneration: 3
     reason: Quarantined
     status: "False"
