@@ -161,7 +161,7 @@ func ledgerConsistent(v view) metav1.Condition {
 	default:
 		c.Status = metav1.ConditionTrue
 		c.Reason = plan.ReasonWitnessed
-		c.Message = "the ledger has this agent's signature, and no record that the operator knows of has changed"
+		c.Message = "the ledger has this agent's signature, and the records that the operator saw are unchanged"
 	}
 	return c
 }

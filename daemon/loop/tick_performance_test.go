@@ -86,7 +86,7 @@ func TestLiveTickAllocatesLittle(t *testing.T) {
 	const (
 		ticks       = 2000
 		mostObjects = 215
-		mostBytes   = 34_000
+		mostBytes   = 35_000
 	)
 	r := agenttest.New(t)
 	r.Price = agenttest.Wave

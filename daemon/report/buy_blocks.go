@@ -107,6 +107,16 @@ func ExplainLatest(u explain.Units, t *core.Tick, blocks []v1alpha1.Block) expla
 	return u.Latest(t, first, b.Notice)
 }
 
+// BlockedSince returns a clause with the first block of a flat agent if the explanation of its latest tick
+// does not name that block, as after a sale. Otherwise it returns "".
+func BlockedSince(tick explain.Explanation, r *v1alpha1.Report) string {
+	idle := r.KnownQuantity() == "0" && r.BuyRequest == nil
+	if !idle || len(r.Blocks) == 0 || r.Blocks[0].Code == string(tick.Cause) {
+		return ""
+	}
+	return "buys are blocked now, because " + explain.WithDetail(r.Blocks[0].Message, r.Blocks[0].Code)
+}
+
 // describeCooldown says when the cooldown ends. It returns "" if ticks are so frequent that their count is
 // exact enough.
 func describeCooldown(run loop.RunStatus, u explain.Units, now time.Time) string {

@@ -134,9 +134,10 @@ func (q *question) explainTick(
 		}
 		lines = append(lines, terminal.Line(line))
 	}
-	if r := q.current; r != nil && len(r.Blocks) > 0 && r.Position.Quantity == "0" &&
-		r.Blocks[0].Code != string(told.Cause) { // as after a sale, or a pause, since that tick
-		lines = append(lines, terminal.Line("Buys are blocked now, because "+r.Blocks[0].String()+"."))
+	if q.current != nil {
+		if block := report.BlockedSince(told, q.current); block != "" {
+			lines = append(lines, terminal.Line(explain.Sentences(block)))
+		}
 	}
 	if after.burn != "" {
 		lines = append(lines, terminal.Line(after.burn))

@@ -18,8 +18,8 @@ status:
     status: "True"
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the ledger has this agent's signature, and no record that the operator
-      knows of has changed
+    message: the ledger has this agent's signature, and the records that the operator
+      saw are unchanged
     observedGeneration: 3
     reason: Witnessed
     status: "True"
