@@ -90,7 +90,10 @@ func withoutFigures(status *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaemonStatus 
 	}
 	for i := range s.Conditions {
 		c := &s.Conditions[i]
-		c.Message = ""
+		// UpToDate's message has no figures. It names what a rollout waits for, which its reason does not.
+		if c.Type != v1alpha1.ConditionUpToDate {
+			c.Message = ""
+		}
 		// Healthy's reason says whether a price source is excluded, which changes with each tick if
 		// one is slow or rate-limited.
 		if c.Type == v1alpha1.ConditionHealthy && c.Status == metav1.ConditionTrue {
