@@ -346,8 +346,8 @@ func TestWithBothAFailedBinarySellsNothingAndBuysNothingLong(t *testing.T) {
 			}
 			report := r.Report(v1alpha1.PhaseRunning)
 			if report.Healthy || report.Anomaly.Code != "EngineUnavailable" ||
-				!strings.Contains(report.Decision, "(kernel") {
-				t.Errorf("want a report that names the binary, got %+v and %q", report.Anomaly, report.Decision)
+				!strings.Contains(report.Anomaly.Detail, "(kernel") {
+				t.Errorf("want an unhealthy report that names the binary, got %+v", report.Anomaly)
 			}
 
 			t.Setenv("TAU_DOUBLE_FAULT", "")

@@ -225,7 +225,8 @@ var namedBy = map[string]string{
 	"cooldown": "Cooldown", "only just ended": "NonceSet", "burn is pending": "BurnPending",
 	"stop-loss was hit": "RiskLimit", "after a stop-loss": "StoppedOut",
 	"daily loss limit": "MaxDailyLoss", "total loss limit": "MaxTotalLoss", "number of trades": "MaxTradesPerDay",
-	"for approval": "AwaitingApproval", "is approved": "AwaitingPrice", "denied the buy": "ApprovalDenied",
+	"waits for approval": "AwaitingApproval", "is approved": "AwaitingPrice",
+	"denied the buy": "ApprovalDenied", "last buy was denied": "ApprovalDenied",
 	"quarantined": "Quarantined", "position is held": "PositionOpen",
 }
 
