@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -381,6 +382,7 @@ func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id s
 		}
 	}
 	w.unsettled = w.unsettled || decision.Act != nil
+	w.lastExit = cmp.Or(decision.Exit, w.lastExit)
 	if decision.Exit != "" && w.holding() { // otherwise the exchange stop has sold
 		// An exit is judged when it is decided, or its own failure could be the cause of its sell.
 		w.note(w.exchange.books())

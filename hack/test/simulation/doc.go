@@ -213,6 +213,13 @@
 //	go test ./hack/test/simulation -v -run 'Swarm$' -seeds 0-1500 -timeout 1h
 //	go test ./hack/test/simulation -v -run SwarmTrial -trial 'kraken KC gap none; stuck@1; risk.stopLossBps=300'
 //
+// # Lasting faults of sources
+//
+// With the option wait, the faults of the sources last for seven minutes before the price moves, which is longer
+// than the grace of an outage. A Paper agent is also compared with a Live twin: both must sell for the same reason.
+//
+//	go test ./hack/test/simulation -v -run 'LastingFaults$|LiveTwin$' -seeds 0-1000 -timeout 1h
+//
 // # Delays
 //
 // The swarm and the falls also run with a delay of 1 to 20 s, for the exchange's private or public

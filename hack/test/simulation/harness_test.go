@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/streamtest"
@@ -86,6 +87,7 @@ type world struct {
 	// halted, flattened and paused are what the user has requested, and not resumed.
 	halted, flattened, paused bool
 	quarantine                core.Quarantine // as of the last tick
+	lastExit                  reason.Code     // the reason of the last exit in the ledger
 	approver                  approver
 
 	archive archiveWorld

@@ -183,9 +183,9 @@ var exceptions = []exception{
 		},
 	},
 	{
-		name:       "in an outage, Paper has no price",
+		name:       "without any source, Paper has no price",
 		excuses:    []property{sellsBelowItsStop, obeysAnExit, sellsAtNoFalsePrice},
-		limitation: "In an outage of the sources, a Paper agent has no current price",
+		limitation: "While none of its sources works, a Paper agent has no current price",
 		applies:    func(v *violation, w witnesses) bool { return w.outage && v.venue == paperVenue },
 	},
 	{
@@ -279,11 +279,11 @@ func (v *verdict) excuse(t *testing.T, c trial) {
 		found := &v.violations[i]
 		if found.property == buysOnALong {
 			found.warnings = checktest.Warnings(t, must(c.load(t)))
-			if !c.hasFault("dear") { // The warning of the default slippage limit would excuse nearly every trial.
-				found.warnings = slices.DeleteFunc(found.warnings, func(text string) bool {
-					return strings.HasPrefix(text, "spec.economics.slippageBpsLimit")
-				})
-			}
+			// The warnings of few sources and of the default slippage limit would excuse nearly every trial.
+			found.warnings = slices.DeleteFunc(found.warnings, func(text string) bool {
+				slippage := strings.HasPrefix(text, "spec.economics.slippageBpsLimit") && !c.hasFault("dear")
+				return slippage || strings.HasPrefix(text, "spec.oracle: ")
+			})
 		}
 		if n := slices.IndexFunc(exceptions, func(e exception) bool { return e.allows(found) }); n >= 0 {
 			found.exception = exceptions[n].name

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -25,7 +26,7 @@ type witnesses struct {
 	trueSources, falseSources int // without the venue
 	trueVenue, falseVenue     bool
 	// outage is set if fewer sources are fresh than an exit needs: two, or one if that is the
-	// quorum.
+	// quorum or the agent trades on paper.
 	outage bool
 	// price is the true price, and shown is the bid that the venue shows, or 0.
 	price, shown float64
@@ -49,7 +50,7 @@ type testimony struct {
 	recent []witnesses
 	// anyFalse is set once a price has been false.
 	anyFalse bool
-	// quorumLost is since when too few sources have agreed for a buy, or zero. longestWithoutQuorum
+	// quorumLost is since when too few sources have agreed to keep a position, or zero. longestWithoutQuorum
 	// is the longest such time so far.
 	quorumLost           time.Time
 	longestWithoutQuorum time.Duration
@@ -110,6 +111,13 @@ func (s *swarmWorld) hasQuorum(fresh []fixed.Value) bool {
 	return agreeing >= s.effective.Oracle.MinQuorum
 }
 
+// keepsWithTwoSources reports whether two true sources let the agent keep its position.
+func (s *swarmWorld) keepsWithTwoSources(w witnesses) bool {
+	_, mistaken := w.count()
+	hasGrace := agentspec.OwnStrategy(s.spec) && s.effective.Oracle.MaxAgeHeld.Value() > 0
+	return hasGrace && w.trueSources >= 2 && w.trueSources > mistaken
+}
+
 // hearWitnesses adds the present to the testimony.
 func (s *swarmWorld) hearWitnesses() {
 	now := witnesses{price: float(s.price)}
@@ -128,6 +136,10 @@ func (s *swarmWorld) hearWitnesses() {
 		}
 	}
 	now.outage = len(fresh) < min(2, int(s.effective.Oracle.MinQuorum))
+	// Without stop checks, a sell is repeated only at the next tick.
+	if s.trial.venue == paperVenue && s.spec.Risk.StopCheckInterval.Value() > 0 {
+		now.outage = len(fresh) == 0
+	}
 	if s.trial.venue != paperVenue && s.tickerBid() > 0 {
 		now.shown = float(s.tickerBid())
 		now.falseVenue = differs(s.tickerBid(), scale(s.price, s.basis), falseBps)
@@ -139,7 +151,7 @@ func (s *swarmWorld) hearWitnesses() {
 	t.recent = t.recent[max(len(t.recent)-int((recall+s.delays.allowance()/2)/s.stepTime()), 0):]
 	t.anyFalse = t.anyFalse || now.falseVenue || now.falseSources > 0
 	switch {
-	case s.hasQuorum(fresh):
+	case s.hasQuorum(fresh) || s.keepsWithTwoSources(now):
 		t.quorumLost = time.Time{}
 	case t.quorumLost.IsZero():
 		t.quorumLost = time.Now()

@@ -8,6 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 // property is something that must hold under every valid manifest. The package's doc has the
@@ -63,6 +64,8 @@ type outcome struct {
 	soldAfter time.Duration
 	// lowestSale is 0 without a sale. loss includes earlier trades, and coins at the true price.
 	lowestSale, loss float64
+	// exitCause is why the daemon last decided to sell, by its ledger.
+	exitCause reason.Code
 }
 
 // judge notes that a property was put to the test. It keeps the first violation of each property.
@@ -200,6 +203,7 @@ func (s *swarmWorld) takeProfitPrice(tr *trade) float64 {
 func (s *swarmWorld) judgeTrade(tr *trade) {
 	o := &s.verdict.outcome
 	o.sold = !s.holds()
+	o.exitCause = s.lastExit
 	o.soldAfter = time.Since(tr.moved)
 	o.loss = -float(tr.books.cash) - float(tr.books.coins)*float(s.price)
 

@@ -99,6 +99,9 @@ func (s *swarmWorld) play() {
 		s.rise(tr)
 	}
 	s.beginFaults()
+	if s.trial.has(afterGrace) {
+		s.outlastGrace(tr)
+	}
 	s.follow(tr, s.trial.move, s.trial.exit)
 }
 

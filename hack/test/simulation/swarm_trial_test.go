@@ -62,12 +62,14 @@ const (
 	ownersCoins = "foreign"
 	// lateBuy makes the statuses late from the start, and not only after the buy.
 	lateBuy = "latebuy"
+	// afterGrace lets the faults of the sources last beyond the grace of an outage before the move begins.
+	afterGrace = "wait"
 )
 
 // trialOptions include the traits for a chain's block time.
-var trialOptions = slices.AppendSeq(
-	[]string{secondTrade, underPolicy, earlyFaults, slowFromBuy, afterRise, priceOf100, ownersCoins, lateBuy},
-	maps.Values(blockTraits))
+var trialOptions = slices.AppendSeq([]string{
+	secondTrade, underPolicy, earlyFaults, slowFromBuy, afterRise, priceOf100, ownersCoins, lateBuy, afterGrace,
+}, maps.Values(blockTraits))
 
 // exchangeSources are the sources that oracle.exchanges names. They have streams.
 var exchangeSources = map[byte]string{'K': "Kraken", 'B': "Binance", 'C': "Coinbase", 'S': "Bitstamp"}
