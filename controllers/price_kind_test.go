@@ -59,3 +59,23 @@ func TestPodThatFindsOtherPricesGetsAnotherLedger(t *testing.T) {
 	w.settle()
 	expect("with the earlier sources", "paper-ETH-USD", v1alpha1.PricesSimulated)
 }
+
+// Version 0.6.0 wrote the same status for recorded prices as for real ones.
+func TestAgentWithRecordedPricesKeepsItsLedgerAfterTheUpgrade(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.running(func(s *v1alpha1.TauDaemonSpec) {
+		s.Market = "ETH/USD"
+		s.Oracle.Sources = []v1alpha1.OracleSource{{Name: "a", Replay: &v1alpha1.ReplaySource{Series: "sp500-daily"}}}
+	})
+	td := w.resource()
+	td.Status.FirstPrices = v1alpha1.PricesReal
+	td.Status.Prices = v1alpha1.PricesReal
+	w.must(w.c.Status().Update(t.Context(), td))
+	w.upgradeOperator(nextImage)
+	w.settle()
+	folder := w.set().Spec.Template.Annotations[desired.AnnotationLedger]
+	if got := w.resource().Status.Prices; folder != "paper-ETH-USD" || got != v1alpha1.PricesSimulated {
+		t.Errorf("want simulated prices in paper-ETH-USD, got %s ones in %s", got, folder)
+	}
+}

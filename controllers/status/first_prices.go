@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
@@ -17,7 +18,7 @@ import (
 // daemon then halts, and the corrected value gives its next pod another folder.
 func firstPrices(o *plan.Observed) v1alpha1.PriceKind {
 	now := agentspec.PricesOf(&o.TauDaemon.Spec)
-	first := cmp.Or(o.TauDaemon.Status.FirstPrices, now)
+	first := cmp.Or(desired.FirstPrices(o.TauDaemon), now)
 	switch {
 	case first != now || !refusesLedgerForPrices(o):
 		return first

@@ -33,7 +33,7 @@ func (d *daemon) startChart(ctx context.Context, s Strategy) {
 // needsHistory reports whether signals are pushed to an agent whose ticks can continue an
 // exchange's candles: their prices are real, and several of them fall into a candle.
 func needsHistory(c *config.Config) bool {
-	realPrices := len(c.Exchanges) > 0 && c.ArtificialPrices() == ""
+	realPrices := len(c.Exchanges) > 0 && !c.SimulatedPrices()
 	return c.Strategy.Inbox != nil && realPrices && c.Tick.Interval < dashboard.PastCandle
 }
 

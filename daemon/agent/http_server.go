@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -60,7 +59,7 @@ func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (web
 		options.Name = id.Name
 		options.Mode = id.Mode
 		options.Market = string(id.Market)
-		options.SimulatedPrices = pricesOf(d.Config) == v1alpha1.PricesSimulated
+		options.SimulatedPrices = d.Config.SimulatedPrices()
 		options.CommandFlags = d.Config.CommandFlags
 	}
 	server, err := report.Listen(options) //nolint:contextcheck // it keeps serving after ctx is cancelled
@@ -85,7 +84,7 @@ func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (web
 			shown.Name += ", " + shown.Market
 		}
 		shown.RealMoney = c.Mode == config.ModeLive && c.Venue.Sandbox == ""
-		shown.ArtificialPrices = c.ArtificialPrices()
+		shown.SimulatedPrices = c.SimulatedPrices()
 		if c.Strategy.Candles != nil {
 			shown.Candle = tick.Interval
 		}
@@ -94,7 +93,7 @@ func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (web
 		shown.History = history.New(history.Agent{
 			Name: c.Name, Market: cmp.Or(c.Venue.Symbol(), "unknown"), Mode: string(c.Mode), RealMoney: shown.RealMoney,
 			IntervalMillis: tick.Interval.Milliseconds(), Inbox: c.Strategy.Inbox != nil, Exchanges: c.Exchanges,
-			ArtificialPrices: c.ArtificialPrices(),
+			SimulatedPrices: c.SimulatedPrices(),
 		})
 	}
 	shown.InPortfolio = d.member.InPortfolio

@@ -12,7 +12,7 @@ const (
 
 type bootRecord struct {
 	Name, Mode, Market, Symbol string
-	Prices                     string
+	Prices, Sources            string
 	BootID                     string `json:"boot_id"`
 	Params                     settings
 	Specs                      []struct{ Name, Digest, Text string }

@@ -34,7 +34,7 @@ type Terms struct {
 	Name string `json:"name"`
 	// Mode is paper, live, live-demo or live-testnet. It is paper whenever the fills were simulated.
 	Mode string `json:"mode"`
-	// SimulatedPrices is true if the boot record says that a price source is simulated.
+	// SimulatedPrices is true if the boot record says that a price source is simulated or recorded.
 	SimulatedPrices bool `json:"simulated_prices,omitempty"`
 	// Market is BASE/QUOTE, or empty. Venue names the exchange or the wallet. It is "backtest" for a
 	// backtest, and empty on paper.
@@ -76,12 +76,18 @@ func digestOf(name, text string) Digest {
 
 var marketName = regexp.MustCompile(`^([A-Z0-9.]+/[A-Z0-9.]+)?$`)
 
+// simulatedPrices reports whether a source is simulated or recorded. Version 0.6.0 called recorded prices real,
+// but only sources that are polled over a network leave a digest.
+func (b *bootRecord) simulatedPrices() bool {
+	return b.Prices == "simulated" || b.Prices == "real" && b.Sources == ""
+}
+
 // terms returns the terms of a boot record, as the audit applies them.
 func (b *bootRecord) terms() (Terms, error) {
 	s := &b.Params
 	t := Terms{
 		Name:             b.Name,
-		SimulatedPrices:  b.Prices == "simulated",
+		SimulatedPrices:  b.simulatedPrices(),
 		Market:           b.Symbol,
 		Capital:          s.Capital.String(),
 		DrawdownBps:      s.Risk.MaxDrawdownBps,

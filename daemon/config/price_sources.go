@@ -300,15 +300,7 @@ func Ticker(exchange v1alpha1.Exchange, market v1alpha1.Market) *HTTPSource {
 	}
 }
 
-// ArtificialPrices returns "simulated" or "recorded" if a price source is not a live market, and otherwise "".
-func (c *Config) ArtificialPrices() (kind string) {
-	for _, s := range c.Oracle.Sources {
-		switch {
-		case s.Simulated != nil:
-			return "simulated"
-		case s.Replay != nil:
-			kind = "recorded"
-		}
-	}
-	return kind
+// SimulatedPrices reports whether any price source is simulated or recorded.
+func (c *Config) SimulatedPrices() bool {
+	return agentspec.PricesOf(&c.Resource.Spec) == v1alpha1.PricesSimulated
 }

@@ -361,7 +361,7 @@ func TestStatusShowsAQuarantine(t *testing.T) {
 	r.Price = agenttest.At("")
 	r.tick(10)
 	r.expect("get_status", `{}`, `"quarantine":{"active":true`, "OracleStale",
-		`were fresh and agreed, but the agent needs 2)","remedy"`) // our own words are not quoted
+		`were fresh and agreed, but the agent needs 2; sources s0, s1 and s2 failed)","remedy"`) // our own words are not quoted
 }
 
 func TestRetryDoesNotBuyTwice(t *testing.T) {

@@ -153,8 +153,8 @@ func (a *agent) getStatus(
 	out.WaitingLong = status.WaitingLong(explain.UnitsOf(out.Market), r.WaitingLong, time.Now())
 	out.addLosses(r.Losses)
 	out.addProblems(r)
-	if kind := h.Agent.ArtificialPrices; kind != "" {
-		out.Warnings = append(out.Warnings, "the prices are "+kind+", and not those of the real market")
+	if h.Agent.SimulatedPrices {
+		out.Warnings = append(out.Warnings, "the prices are simulated, and not those of the real market")
 	}
 	if a.editWaits() {
 		out.Warnings = append(out.Warnings,
@@ -201,6 +201,9 @@ func (s *agentStatus) addProblems(r *v1alpha1.Report) {
 	}
 	if text := status.Unguarded(explain.UnitsOf(s.Market), &r.Position); text != "" {
 		s.Warnings = append(s.Warnings, text)
+	}
+	if r.Sources.Unquoted != "" {
+		s.Warnings = append(s.Warnings, "price "+r.Sources.Unquoted)
 	}
 	if r.Anomaly != nil {
 		s.Warnings = append(s.Warnings, r.Anomaly.Code+": "+quote(r.Anomaly.Detail))
@@ -266,8 +269,8 @@ func (a *agent) getCandles(
 		return nil, nil, fmt.Errorf("none of the last %d ticks had a fresh price. Call explain_tick for the cause",
 			len(h.Ticks))
 	}
-	if kind := h.Agent.ArtificialPrices; kind != "" {
-		note += " The prices are " + kind + "."
+	if h.Agent.SimulatedPrices {
+		note += " The prices are simulated."
 	}
 	out.Note += note
 	out.Candles = all[max(0, len(all)-in.Count):]

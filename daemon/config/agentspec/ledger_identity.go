@@ -37,13 +37,22 @@ func IdentityOf(td *v1alpha1.TauDaemon) Identity {
 	return id
 }
 
+// isSimulated reports whether a source's prices are made up or recorded, and so not those of a live market.
+func isSimulated(source v1alpha1.OracleSource) bool {
+	return source.Simulated != nil || source.Replay != nil
+}
+
 // PricesOf returns the kind of an agent's prices. Without any source, the agent gets a simulated one.
 func PricesOf(s *v1alpha1.TauDaemonSpec) v1alpha1.PriceKind {
-	isSimulated := func(source v1alpha1.OracleSource) bool { return source.Simulated != nil }
 	if len(s.Oracle.Exchanges)+len(s.Oracle.Sources) == 0 || slices.ContainsFunc(s.Oracle.Sources, isSimulated) {
 		return v1alpha1.PricesSimulated
 	}
 	return v1alpha1.PricesReal
+}
+
+// HasReplay reports whether a price source plays recorded prices.
+func HasReplay(s *v1alpha1.TauDaemonSpec) bool {
+	return slices.ContainsFunc(s.Oracle.Sources, func(source v1alpha1.OracleSource) bool { return source.Replay != nil })
 }
 
 // Folder returns the mode and market as the name of a folder, such as paper-ETH-USD. A market is in

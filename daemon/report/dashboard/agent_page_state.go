@@ -43,8 +43,8 @@ type Options struct {
 	// Market is BASE/QUOTE, or "". RealMoney is false on paper, a demo or a testnet.
 	Market    string
 	RealMoney bool
-	// ArtificialPrices is as in history.Agent.
-	ArtificialPrices string
+	// SimulatedPrices is as in history.Agent.
+	SimulatedPrices bool
 	// Freezes is set if those prices stop once the daily loss limit has blocked a buy.
 	Freezes bool
 	// Candle is the length of the exchange's candles that the agent ticks on, or 0.

@@ -206,8 +206,8 @@ func (a *portfolio) addHistory(o *overview, rows []report.Row, now time.Time) {
 		if p := m.Page(); p != nil {
 			o.RealMoney = o.RealMoney || p.RealMoney
 			o.Controls = o.Controls || p.Token != nil
-			if p.ArtificialPrices != "" {
-				o.Subtitle = p.ArtificialPrices + " prices"
+			if p.SimulatedPrices {
+				o.Subtitle = "simulated prices"
 			}
 			curves[i], list, o.Agents[i].Prices = p.past(now)
 			if closes := a.day.closes(m.Path, p.Hourly, now); closes != nil {

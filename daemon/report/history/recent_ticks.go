@@ -38,8 +38,8 @@ type Agent struct {
 	IntervalMillis int64 `json:"intervalMs"`
 	// Exchanges are those that may have the market's candles, the preferred one first.
 	Exchanges []string `json:"exchanges,omitempty"`
-	// ArtificialPrices is "simulated" or "recorded" if the prices are not those of a live market.
-	ArtificialPrices string `json:"artificialPrices,omitempty"`
+	// SimulatedPrices is true if the prices are made up or recorded, and not those of a live market.
+	SimulatedPrices bool `json:"simulatedPrices,omitempty"`
 	// Inbox is true if the agent accepts pushed proposals.
 	Inbox bool `json:"inbox"`
 }

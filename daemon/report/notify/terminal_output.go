@@ -47,8 +47,8 @@ func (n *Notifier) Introduce(c *config.Config, p *core.Params) {
 		return
 	}
 	text := strings.TrimSpace(n.about.Mode+" trading "+n.about.Market) + " with " + n.units.Money(p.Capital.String())
-	if kind := c.ArtificialPrices(); kind != "" {
-		text += " on " + kind + " prices"
+	if c.SimulatedPrices() {
+		text += " on simulated prices"
 	}
 	n.narrator.say(explain.Sentences(text, lossLimits(n.units, p)))
 }
