@@ -65,9 +65,9 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 			s.Untried = true
 		}), Result{}},
 		"Stalled NoQuorum: too few sources have had a fresh price since the daemon started, so it can't buy. " +
-			"It gets no price from a (no such host). Check spec.oracle": {after(2*time.Minute, func(s *scene) {
+			"Source a failed: no such host. Check spec.oracle": {after(2*time.Minute, func(s *scene) {
 			s.Report.OracleFresh = false
-			s.Report.Sources.Excluded = "a (no such host)"
+			s.Report.Sources.Faults = "source a failed: no such host"
 			s.Reporting = true
 		}), Result{}},
 		"Pending WaitingForLease: the daemon waits to start until about ": {func(s *scene) {

@@ -178,8 +178,8 @@ func noQuorum(v view) (string, string, bool) {
 		return "", "", false
 	}
 	message := "too few sources have had a fresh price since the daemon started, so it can't buy"
-	if excluded := v.o.ReportState.Current().Sources.Excluded; excluded != "" {
-		message += ". It gets no price from " + excluded
+	if faults := v.o.ReportState.Current().Sources.Faults; faults != "" {
+		message += ". " + capitalized(faults)
 	}
 	return plan.ReasonNoQuorum, message, true
 }

@@ -18,8 +18,8 @@ func healthy(v view) metav1.Condition {
 			}
 		}
 		text := "the daemon found no fault, and has fresh prices from " + cmp.Or(r.Sources.Fresh, "enough sources")
-		if r.Sources.Excluded != "" {
-			return true, v1alpha1.ReasonSourceExcluded, text + ", but not from " + r.Sources.Excluded
+		if r.Sources.Faults != "" {
+			return true, v1alpha1.ReasonSourceExcluded, text + ", but " + r.Sources.Faults
 		}
 		return true, plan.ReasonAsReported, text
 	})

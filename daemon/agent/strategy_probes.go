@@ -3,6 +3,7 @@ package agent
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
@@ -37,6 +38,7 @@ func (d *daemon) probeStrategy(ctx context.Context) {
 		}))
 	}
 	if c.Strategy.Candles != nil {
+		reporter.CandleSource = strings.ToLower(c.Strategy.Candles.Exchange)
 		client := exchange.NewClient(c.Strategy.Candles)
 		first := c.Tick.Phase.Of(probePause)
 		d.closers.startJob(ctx, candleProbe, repeatProbe(first, func(ctx context.Context) time.Duration {

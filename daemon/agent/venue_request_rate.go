@@ -4,20 +4,22 @@ import (
 	"strings"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/venue/binance"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken"
 )
 
-// Load is how many requests a minute an agent that holds a position sends to an exchange. It counts
-// those that the exchange limits by IP address, and leaves out the start, orders and retries.
+// Load is how many requests a minute an agent that holds a position sends to an exchange or a price source. It counts
+// those that an exchange limits by IP address, and leaves out the start, orders and retries.
 type Load struct {
 	// Streaming applies while the streams are live, and Polling while they are down.
 	Streaming, Polling float64
 }
 
-// Loads returns the load on each exchange, by its name in lower case.
+// Loads returns the load on each exchange, by its name in lower case, and on each polled entry of
+// oracle.sources, as "the source NAME".
 func Loads(c *config.Config) map[string]Load {
 	loads := map[string]Load{}
 	add := func(exchange string, streaming, polling float64) {
@@ -28,6 +30,12 @@ func Loads(c *config.Config) map[string]Load {
 	readings := ticks * float64(1+loop.ChecksPerTick(&c.Tick))
 	for _, exchange := range c.Resource.Spec.Oracle.Exchanges {
 		add(string(exchange), 0, readings)
+	}
+	for _, s := range c.Resource.Spec.Oracle.Sources {
+		streams := s.Pyth != nil && s.Pyth.Updates == v1alpha1.PythStream
+		if !streams && s.Simulated == nil && s.Replay == nil {
+			add("the source "+s.Name, readings, readings)
+		}
 	}
 	if candles := c.Strategy.Candles; candles != nil {
 		add(candles.Exchange, ticks, ticks)

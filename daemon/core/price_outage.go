@@ -5,9 +5,9 @@ package core
 //  1. Nothing is bought, and the kernel orders no burn.
 //  2. A position whose exchange stop rests is kept for any time, if OutageParams.Hold allows that. A
 //     RiskPolicy with maxPriceAge and without requireExchangeStop forbids it.
-//  3. Any other position is kept until the outage has lasted OutageParams.GraceMS. Then OracleStale
-//     sells it. With a grace of 0, the first such tick does. When a stop that kept the position is
-//     cancelled, the grace begins again, so that there is time to place the next one.
+//  3. Any other position is kept until an outage has lasted OutageParams.GraceMS: see IsOutage. Then
+//     OracleStale sells it. With a grace of 0, the first such tick does. When a stop that kept the
+//     position is cancelled, the grace begins again, so that there is time to place the next one.
 //
 // The remaining sources and the venue's bid still mark a position that is kept, and every other exit
 // still applies. A missing response does not count as silence, unless Facts.ExitQuorum holds.
@@ -34,6 +34,15 @@ const (
 	// stop in Live mode.
 	HoldOnPaper OutageHold = "paper"
 )
+
+// IsOutage reports whether a reading counts towards the grace. fresh is its quorum for a buy, and confirmed
+// is as in Facts.PriceConfirmed. While two sources confirm the price, every exit works, so a strict quorum
+// and one failed source must not sell the position. But the built-in signal sees only the prices of a full
+// quorum, and an agent without a grace has asked for an exit as soon as that quorum is lost.
+func (p *Params) IsOutage(fresh, confirmed bool) bool {
+	needsFullQuorum := p.Strategy.Kind == "" || p.Outage.GraceMS == 0
+	return !confirmed || !fresh && needsFullQuorum
+}
 
 // OutlastsOutage reports whether the position is kept however long the oracle has no quorum.
 func (s *State) OutlastsOutage(p *Params) bool {

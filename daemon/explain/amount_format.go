@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -17,6 +18,8 @@ type Units struct {
 	Base, Quote string
 	// TickMS is the time between two ticks in milliseconds, or 0 if it is unknown.
 	TickMS int64
+	// Freshness has the limits of the price sources, or is nil if they are unknown.
+	Freshness *guard.FreshnessLimits
 }
 
 // UnitsOf returns the currencies of BASE/QUOTE. market may be "".
@@ -25,10 +28,11 @@ func UnitsOf(market string) Units {
 	return Units{Base: base, Quote: quote}
 }
 
-// UnitsAt returns the currencies and the tick interval of a boot record.
+// UnitsAt returns the currencies, the tick interval and the limits of the price sources of a boot record.
 func UnitsAt(b *core.Boot) Units {
 	u := UnitsOf(b.Symbol)
 	u.TickMS = b.IntervalMS
+	u.Freshness = &b.Params.Freshness
 	return u
 }
 

@@ -144,8 +144,8 @@ func Anomalies(all []core.Anomaly) []string {
 // Meaning returns a clause that describes an anomaly code, such as "too few price sources agreed".
 func Meaning(c core.AnomalyCode) string { return cmp.Or(fault.Meaning(string(c)), string(c)) }
 
-// Source returns why price source i is excluded at nowMS, or "" if its price is fresh.
-func Source(l *guard.FreshnessLimits, i int, q *guard.Quote, nowMS int64) string {
+// staleSource returns why price source i is excluded at nowMS, or "" if its price is fresh.
+func staleSource(l *guard.FreshnessLimits, i int, q *guard.Quote, nowMS int64) string {
 	c := l.WhyStale(i, q, nowMS)
 	age := q.AgeMS(nowMS)
 	var v values

@@ -21,6 +21,15 @@ func Sentences(clauses ...string) string {
 	return strings.Join(all, " ")
 }
 
+// List joins names as a sentence does, such as "a, b and c".
+func List(names []string) string {
+	last := len(names) - 1
+	if last < 1 {
+		return strings.Join(names, "")
+	}
+	return strings.Join(names[:last], ", ") + " and " + names[last]
+}
+
 // Sequence returns a remedy of two steps. The first may be empty.
 func Sequence(first, then string) string {
 	if first == "" {

@@ -140,10 +140,5 @@ func describeSignal(t *core.Tick) (code, text string) {
 			missing = append(missing, b.why)
 		}
 	}
-	last := len(missing) - 1
-	list := missing[last]
-	if last > 0 {
-		list = strings.Join(missing[:last], ", ") + " and " + list
-	}
-	return fmt.Sprint(m.BelowBand, m.TrendUp, m.VolumeHigh), "the signal did not want to buy, because " + list
+	return fmt.Sprint(m.BelowBand, m.TrendUp, m.VolumeHigh), "the signal did not want to buy, because " + List(missing)
 }

@@ -164,9 +164,11 @@ func (u Units) describeTick(t *core.Tick, result phrase) Explanation {
 		codes = append(codes, string(w.Code))
 		clauses = append(clauses, fmt.Sprintf("warning %s: %s", w.Code, u.Anomaly(w)))
 	}
-	if failed := failedSources(t.Obs); failed != "" && !t.Facts.Fresh.OK {
-		codes = append(codes, string(reason.SourceFailed))
-		clauses = append(clauses, "the price request failed for "+failed)
+	if !t.Facts.Fresh.OK {
+		if faults := u.SourceFaults(u.Freshness, t.Obs.Quotes, t.Obs.MS); len(faults) > 0 {
+			codes = append(codes, string(reason.SourceFailed))
+			clauses = append(clauses, faults.String())
+		}
 	}
 	return Explanation{
 		Code:  strings.Join(codes, " "),

@@ -128,7 +128,11 @@ func TestSourceExplainsWhyAPriceIsExcluded(t *testing.T) {
 			Price: 1, Published: now, Server: now + 2500, Asked: now, Received: now,
 		},
 	} {
-		if got := explain.Source(&limits, 0, &q, now); got != want {
+		var got string
+		if faults := (explain.Units{}).SourceFaults(&limits, []guard.Quote{q}, now); faults != nil {
+			got = faults[0].Failure
+		}
+		if got != want {
 			t.Errorf("expected %q, found %q", want, got)
 		}
 	}

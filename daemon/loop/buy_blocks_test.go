@@ -82,12 +82,12 @@ func TestWhyAndTheLogNameTheFailedSources(t *testing.T) {
 	a.Log = funcr.New(func(_, line string) { log.WriteString(line) }, funcr.Options{})
 	a.Start()
 	a.Tick(1)
-	const want = "The price request failed for s0 (scripted), s1 (scripted), s2 (scripted)"
+	const want = "Sources s0, s1 and s2 failed: scripted"
 	if why := a.Report(v1alpha1.PhaseRunning).Decision; !strings.Contains(why, want) {
 		t.Errorf("expected %q, found %q", want, why)
 	}
 	got := log.String()
-	if !strings.Contains(got, `"code"="OracleStale"`) || !strings.Contains(got, "s2 is not used (scripted)") {
+	if !strings.Contains(got, `"code"="OracleStale"`) || !strings.Contains(got, "and s2 failed: scripted") {
 		t.Errorf("expected a warning that names the sources, found %s", got)
 	}
 }

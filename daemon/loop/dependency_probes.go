@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
@@ -32,13 +33,22 @@ type Dependencies struct {
 	Chain venue.Obstacles
 	// AnotherAccount is set if the API key belongs to another account than the position.
 	AnotherAccount bool
-	// NoQuorum is why the last reading had no quorum of fresh prices, or "".
-	// SourceErr is the guard.Quote.Err of the source that it names, or "".
-	NoQuorum, SourceErr string
+	// Prices is the last reading of the price sources.
+	Prices SourceReading
 	// DiskFull is why the ledger's disk has too little room for a buy, or "".
 	DiskFull string
 	// Probed is set once the first probe has run. The first test sell of a holder comes before it.
 	Probed bool
+}
+
+// SourceReading is what a tick, a stop check or a probe has learned of the price sources.
+type SourceReading struct {
+	// MS is the Unix time in milliseconds at which the quotes were requested. Do not modify the quotes.
+	MS     int64
+	Quotes []guard.Quote
+	// NoQuorum is true if too few sources agree for a buy. Outage is the same, except that it is false while
+	// enough of them agree to keep a position: see core.Params.IsOutage.
+	NoQuorum, Outage bool
 }
 
 // Dependencies returns the result of the latest requests, ticks and probes. Call it on the loop's
@@ -53,8 +63,7 @@ func (s RunStatus) Dependencies() (d Dependencies) {
 	}
 	d.Chain = l.Executor.Obstacles()
 	d.AnotherAccount = l.Executor.AnotherAccount()
-	d.NoQuorum = l.prices.noQuorum
-	d.SourceErr = l.prices.sourceErr
+	d.Prices = l.prices.latest
 	d.DiskFull = l.maintenance.DiskFull()
 	d.Probed = l.due.probed
 	return d

@@ -158,13 +158,14 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				s[2].status = 404
 			},
 			detail: "1 of 3 price sources were fresh and agreed, but the agent needs 2",
-			why:    [3]string{"status: the reply was HTTP 500", "", "status: the reply was HTTP 404"},
+			why:    [3]string{"the reply was HTTP 500", "", "the reply was HTTP 404"},
 		},
 		{
 			name:   "an outlier breaks a quorum of all",
 			oracle: "minQuorum: 3",
 			fault:  func(s *[3]feedState, _ int64) { s[1].price = "105" },
 			detail: "2 of 3 price sources were fresh and agreed, but the agent needs 3",
+			why:    [3]string{"", "oracle.toleranceBps allows only 0.5 %", ""},
 		},
 		{
 			name: "the publish times of two sources are frozen", oracle: "minQuorum: 2",
@@ -231,14 +232,14 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 func TestFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 	for name, c := range map[string]struct {
 		fault func(f *feedState, nowMS int64)
-		why   string // where the source does not count at all; an outlier is fresh, and outvoted
+		why   string
 	}{
 		"it is down": {func(f *feedState, _ int64) { f.status = 404 },
-			"status: the reply was HTTP 404"},
+			"the reply was HTTP 404"},
 		"it is stale": {func(f *feedState, _ int64) { f.oldMS = 60_000 }, "its price is 60 s old"},
 		"it lies in the future": {func(f *feedState, _ int64) { f.oldMS = -60_000 },
 			"its price is dated 60 s ahead of our clock"},
-		"its price is an outlier": {func(f *feedState, _ int64) { f.price = "150" }, ""},
+		"its price is an outlier": {func(f *feedState, _ int64) { f.price = "150" }, "oracle.toleranceBps allows"},
 		"its price is none": {func(f *feedState, _ int64) { f.price = "-1" },
 			"price: expected above 0, found -1"},
 		"its clock is another": {func(f *feedState, _ int64) { f.aheadMS = -60_000 }, "its clock is "},
@@ -305,7 +306,7 @@ func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
 		*a.ClockAheadMs < 1 || *a.ClockAheadMs > 9000 {
 		t.Errorf("source s0: found %+v", a)
 	}
-	if c := s.Sources[2]; c.OK || c.Why != "status: the reply was HTTP 404" || c.Price != "" || c.AgeMs != nil {
+	if c := s.Sources[2]; c.OK || c.Why != "the reply was HTTP 404" || c.Price != "" || c.AgeMs != nil {
 		t.Errorf("source s2: found %+v", c)
 	}
 	enter(r)

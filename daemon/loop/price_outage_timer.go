@@ -10,7 +10,7 @@ import (
 
 // This file times an outage of the prices while a position is held. core/price_outage.go says when it sells.
 //
-//   - The time runs from the first reading without a quorum. Sleep and downtime do not count.
+//   - The time runs from the first reading that is an outage. Sleep and downtime do not count.
 //   - An extra tick runs when the position must be sold.
 //   - During the grace, a tick records the time at least every outageStep, if the agent rechecks. So
 //     the status shows the outage, and a restart continues from there.
@@ -58,8 +58,8 @@ func (l *Loop) timeOutage(ctx context.Context) error {
 	if l.Check == nil {
 		return l.extraTick(ctx)
 	}
-	_, found := l.prices.read(ctx)
-	if ms, _ := l.outageTickMS(); found.Fresh.OK || l.prices.outage.MS() < ms {
+	l.prices.read(ctx)
+	if ms, _ := l.outageTickMS(); !l.prices.latest.Outage || l.prices.outage.MS() < ms {
 		return nil
 	}
 	return l.extraTick(ctx)

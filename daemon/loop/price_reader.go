@@ -8,7 +8,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/watch"
-	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 )
@@ -24,15 +23,15 @@ type prices struct {
 	heartbeat func()
 	warn      func(core.Anomaly)
 
-	// watch has the last mark and any breach that awaits its confirmation. outage times a lost quorum.
+	// watch has the last mark and any breach that awaits its confirmation. outage times an outage.
 	watch  *watch.Watch
 	outage watch.Timer
 	tie    watch.Tie
 	// edited tracks sources that have yet to agree with the venue: see edited_price_sources.go.
 	edited watch.EditedSources
-	// noQuorum and sourceErr are those of Dependencies, as of the reading that ended at readAt on Clock.Boot.
-	noQuorum, sourceErr string
-	readAt              time.Duration
+	// latest is the last reading of all sources. It ended at readAt on Clock.Boot.
+	latest SourceReading
+	readAt time.Duration
 	// tickTimedOut is set if the last tick gave up waiting for a source or the venue.
 	tickTimedOut bool
 	// slowUntil is a time of Clock.Boot: see readSlowly.
@@ -46,7 +45,7 @@ func (p *prices) checksStops() bool { return p.Check != nil && p.Config.Tick.Sto
 // with the next tick.
 func (p *prices) read(ctx context.Context) (core.Reading, core.Finding) {
 	r, found := p.readUntilUsable(ctx)
-	p.noteQuorum(r.Quotes, r.MS, found.Fresh.OK)
+	p.noteReading(r.Quotes, r.MS, found.Fresh.OK, found.Confirmed)
 	for _, warning := range found.Warnings {
 		if warning.Code == core.BidBelowFloor {
 			p.warn(warning)
@@ -84,7 +83,7 @@ func (p *prices) refresh(ctx context.Context) {
 	r.Quotes = p.Check(ctx, r.MS)
 	p.vet(r)
 	if fresh, _ := guard.Freshness(p.params.Freshness, r.Quotes, r.MS); fresh.OK { // an overflow is no quorum
-		p.noteQuorum(r.Quotes, r.MS, true)
+		p.noteReading(r.Quotes, r.MS, true, true)
 		p.watch.NoteMark(r, fresh.Median)
 		p.heartbeat()
 	}
@@ -101,26 +100,15 @@ func (p *prices) probe(ctx context.Context) {
 	ms := p.Clock.Wall().UnixMilli()
 	quotes := p.Check(ctx, ms)
 	fresh, _ := guard.Freshness(p.params.Freshness, quotes, ms) // an overflow is no quorum
-	p.noteQuorum(quotes, ms, fresh.OK)
+	p.noteReading(quotes, ms, fresh.OK, fresh.OK)
 	p.Leadership.Progress()
 }
 
-// noteQuorum remembers whether the quotes that were requested at the Unix time ms had a quorum.
-func (p *prices) noteQuorum(quotes []guard.Quote, ms int64, ok bool) {
+// noteReading remembers the quotes that were requested at the Unix time ms. fresh and confirmed are as for
+// core.Params.IsOutage.
+func (p *prices) noteReading(quotes []guard.Quote, ms int64, fresh, confirmed bool) {
 	p.readAt = p.Clock.Boot()
-	p.noQuorum = ""
-	p.sourceErr = ""
-	if ok {
-		return
-	}
-	p.noQuorum = "the sources do not agree"
-	for i := range quotes {
-		if why := explain.Source(&p.params.Freshness, i, &quotes[i], ms); why != "" {
-			p.noQuorum = "source " + quotes[i].Source + ": " + explain.SourceError(why)
-			p.sourceErr = quotes[i].Err
-			return
-		}
-	}
+	p.latest = SourceReading{MS: ms, Quotes: quotes, NoQuorum: !fresh, Outage: p.params.IsOutage(fresh, confirmed)}
 }
 
 // readWithin makes one reading, and reports whether that used up its time.
@@ -140,7 +128,7 @@ func (p *prices) readWithin(
 	r.TieMS = p.tie.Note(begun, p.params, p.state, r)
 	p.simulate(r)
 	found = core.CheckReading(p.params, p.state, r)
-	p.outage.Note(begun, !found.Fresh.OK)
+	p.outage.Note(begun, p.params.IsOutage(found.Fresh.OK, found.Confirmed))
 	p.watch.NoteMark(r, found.Mark)
 	return r, found, ctx.Err() != nil
 }
@@ -159,8 +147,8 @@ func (p *prices) assess(obs *core.Observation, facts *core.Facts, begun time.Dur
 	r.LastMark = p.watch.Mark().Price
 	obs.TieMS = p.tie.Note(watch.Time(begun), p.params, p.state, r)
 	*facts = core.Assess(p.params, p.state, obs)
-	p.outage.Note(watch.Time(begun), !facts.Fresh.OK)
-	p.noteQuorum(obs.Quotes, obs.MS, facts.Fresh.OK)
+	p.noteReading(obs.Quotes, obs.MS, facts.Fresh.OK, facts.PriceConfirmed())
+	p.outage.Note(watch.Time(begun), p.latest.Outage)
 	if !facts.Fresh.OK && p.state.Holds() {
 		obs.StaleMS = p.outage.MS()
 		obs.LastMark = p.watch.Mark().Price
@@ -191,6 +179,9 @@ func (p *prices) askBid(ctx context.Context) fixed.Value {
 // not apply, because a direct request would get the same response. So a wrong clock, a slow response
 // or a wide spread may cost the source its vote, but never leaves the position without a bid.
 func (p *prices) quotedBid(r core.Reading) fixed.Value {
+	if !p.executor.HasBid() {
+		return p.simulatedBid(r)
+	}
 	name := p.Config.Oracle.VenueSource
 	if name == "" {
 		return 0
@@ -203,6 +194,18 @@ func (p *prices) quotedBid(r core.Reading) fixed.Value {
 	return 0
 }
 
+// simulatedBid returns the price of the only fresh source if that is too few for a market price, and otherwise
+// 0. A Live agent then follows its venue's bid, so a simulated venue must have one too. A streamed reading
+// has none, because the sources that it lacks may well work.
+func (p *prices) simulatedBid(r core.Reading) fixed.Value {
+	limits := p.params.Freshness.ForExits()
+	fresh, _ := guard.Freshness(limits, r.Quotes, r.MS) // An overflow keeps the median.
+	if fresh.Fresh != 1 || fresh.OK || r.Streamed {
+		return 0
+	}
+	return fresh.Median
+}
+
 // simulate passes a reading's market price and spread to a simulated venue.
 func (p *prices) simulate(r core.Reading) {
 	limits := p.params.Freshness
@@ -210,5 +213,5 @@ func (p *prices) simulate(r core.Reading) {
 		p.executor.SetPrice(fresh.Median, fresh.Spread)
 		return
 	}
-	p.executor.SetPrice(guard.Majority(p.params.Freshness, r.Quotes, r.MS), 0)
+	p.executor.SetPrice(cmp.Or(guard.Majority(limits, r.Quotes, r.MS), r.Bid), 0)
 }

@@ -20,11 +20,12 @@ func TestQuarantineNamesItsFactsAndSaysWhenItsFaultIsOver(t *testing.T) {
 			Report: new(r.Report(v1alpha1.PhaseRunning)), Now: time.Now().UTC(), Command: command,
 		})
 	}
-	const facts = "0 of 3 price sources were fresh and agreed, but the agent needs 2 (OracleStale). "
+	const facts = "0 of 3 price sources were fresh and agreed, but the agent needs 2; " +
+		"sources s0, s1 and s2 failed (OracleStale). "
 	for _, step := range []struct{ price, text, action string }{
-		{"", facts + "That fault is still present", "Check the network"},
+		{"", facts + "That fault is still present", "If this lasts, check those price sources"},
 		{"100", facts + "That fault has been over since ", "Release the agent"},
-		{"", facts + "That fault is still present", "Check the network"},
+		{"", facts + "That fault is still present", "If this lasts, check those price sources"},
 	} {
 		r.Price = func(uint64) string { return step.price }
 		r.Tick(5)

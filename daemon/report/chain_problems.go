@@ -22,7 +22,7 @@ func chainChecks(status loop.RunStatus, deps *loop.Dependencies) []check {
 	swapped := status.Unresolved != nil && status.Unresolved.Mined()
 	unread := found.Unread && !swapped
 	saleUntried := unread || found.Coins != "" || found.Allowance != ""
-	poolUnread := !swapped && (status.Mark.Bid == 0 || deps.NoQuorum != "" || status.State.Open != nil)
+	poolUnread := !swapped && (status.Mark.Bid == 0 || deps.Prices.Outage || status.State.Open != nil)
 	checks := []check{
 		{code: fault.NodeUnavailable, detail: found.Node, age: found.NodeFor},
 		{code: reason.CoinsMissing, detail: found.Coins, unknown: holds && unread},

@@ -8,6 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
 
 // This file adds to a quarantine what the agent's state does not keep: the facts of the fault that began it,
@@ -28,7 +29,7 @@ func (r *Reporter) noteFault(e *loop.TickEvent) {
 		a := anomalies[found]
 		r.fault.Detail = clipped(a.Detail)
 		a.Detail = ""
-		r.fault.Cause = clipped(explain.UnitsAt(e.Boot).Anomaly(&a))
+		r.fault.Cause = clip.Bytes(describeAnomaly(e.Boot, e.Obs, &a, explain.SourceFaults.Unquoted), reportedText)
 	}
 	if !fault.Of(q.Reason).Persists {
 		return

@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -102,21 +101,6 @@ func waitingLongReport(w *core.PendingLong, ms int64) *v1alpha1.WaitingLongRepor
 		Amount:  ifSet(w.Amount),
 		Expires: metav1.NewTime(time.UnixMilli(w.Expires)),
 	}
-}
-
-// sourcesReport lists the fresh sources, and each of the others with its reason.
-func sourcesReport(sources []Source) v1alpha1.SourcesReport {
-	var fresh, excluded []string
-	for i := range sources {
-		if s := &sources[i]; s.OK {
-			fresh = append(fresh, s.Name)
-		} else {
-			excluded = append(excluded, explain.WithDetail(s.Name, s.Why))
-		}
-	}
-	var r v1alpha1.SourcesReport
-	r.Fresh, r.Excluded = clippedPair(cmp.Or(strings.Join(fresh, ", "), "none"), strings.Join(excluded, ", "))
-	return r
 }
 
 // SettingWarnings returns those of the warnings about the settings that a report carries. The daemon's

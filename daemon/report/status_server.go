@@ -267,7 +267,7 @@ type Status struct {
 	NextTick time.Time `json:"nextTick,omitzero"`
 	// Limits bind the strategy; absent before the first tick.
 	Limits *Limits `json:"limits,omitempty"`
-	// Sources are the price sources at the last tick.
+	// Sources are the price sources at their latest reading.
 	Sources []Source `json:"sources,omitempty"`
 	// StreamsDown names the sources whose stream was down at their last reading.
 	StreamsDown []string `json:"streamsDown,omitempty"`

@@ -25,7 +25,7 @@ type Snapshot struct {
 	NextTick time.Time
 	// Limits is nil before the first tick.
 	Limits *Limits
-	// Sources are the price sources at the last tick.
+	// Sources are the price sources at their latest reading.
 	Sources []Source
 	// Anomalies are the codes of the last tick's anomalies and warnings. A code may repeat.
 	Anomalies []string
@@ -48,17 +48,17 @@ type Price struct {
 	Time  time.Time `json:"time"`
 }
 
-// Source is one price source at the last tick.
+// Source is one price source at its latest reading.
 type Source struct {
 	Name string `json:"name"`
-	// OK is set if its price was fresh and usable.
+	// OK is set if its price was fresh, and agreed with the median.
 	OK bool `json:"ok"`
 	// Price and Confidence (the source's confidence interval) are decimals, or "" if there was
 	// none.
 	Price      string `json:"price,omitempty"`
 	Confidence string `json:"confidence,omitempty"`
 	// PublishedMillis is the source's own time of the price, and ReceivedMillis the time of its
-	// response, both in Unix milliseconds. AgeMillis is the price's age at the tick. It is negative
+	// response, both in Unix milliseconds. AgeMillis is the price's age at the reading. It is negative
 	// if the source's time is ahead of our clock.
 	PublishedMillis int64  `json:"publishedMs,omitempty"`
 	ReceivedMillis  int64  `json:"receivedMs,omitempty"`
@@ -68,8 +68,10 @@ type Source struct {
 	ClockAheadMillis *int64 `json:"clockAheadMs,omitempty"`
 	// Streamed is set if the price came from an exchange's WebSocket feed, and not from a request.
 	Streamed bool `json:"streamed,omitempty"`
-	// Why is the reason that it was not OK.
-	Why string `json:"why,omitempty"`
+	// Why is the reason that it was not OK, and Since is when that began. Remedy is set if only the user can end it.
+	Why    string `json:"why,omitempty"`
+	Since  string `json:"since,omitempty"`
+	Remedy string `json:"remedy,omitempty"`
 }
 
 // state is a Snapshot with timestamps. They use the monotonic clock, so that a system suspend does

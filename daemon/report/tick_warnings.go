@@ -27,6 +27,20 @@ func hasCode(all []core.Anomaly, code core.AnomalyCode) bool {
 	return slices.ContainsFunc(all, func(a core.Anomaly) bool { return a.Code == code })
 }
 
+// describeAnomaly returns the message of an anomaly of the tick with the observation o. If the anomaly is a lack
+// of prices, the message ends with what names makes of the sources that failed or disagreed.
+func describeAnomaly(
+	boot *core.Boot, o *core.Observation, a *core.Anomaly, names func(explain.SourceFaults) string,
+) string {
+	units := explain.UnitsAt(boot)
+	if a.Code == core.OracleStale {
+		if faults := units.SourceFaults(units.Freshness, o.Quotes, o.MS); len(faults) > 0 {
+			return units.Anomaly(a) + "; " + names(faults)
+		}
+	}
+	return units.Anomaly(a)
+}
+
 // IgnoredBid returns the venue's bid if it is too low to be used as the mark (below the floor), and
 // otherwise 0. It is always 0 for a Uniswap pool, where the market price takes precedence.
 func IgnoredBid(s loop.RunStatus) fixed.Value {
@@ -38,15 +52,12 @@ func IgnoredBid(s loop.RunStatus) fixed.Value {
 
 // noteWarnings logs the warnings that the last tick did not have, and those that have ended. A
 // warning that has become an anomaly has not ended.
-func (r *Reporter) noteWarnings(e *loop.TickEvent, warnings []core.Anomaly, sources []Source) {
+func (r *Reporter) noteWarnings(e *loop.TickEvent, warnings []core.Anomaly) {
 	tick := e.State.Tick
 	for i := range warnings {
 		if w := &warnings[i]; !hasCode(r.last.warnings, w.Code) {
-			detail := []string{explain.UnitsAt(e.Boot).Anomaly(w)}
-			if w.Code == core.OracleStale {
-				detail = append(detail, staleSources(sources)...)
-			}
-			logging.Warn(r.log, "warning", "code", string(w.Code), "tick", tick, "detail", sentences(detail...))
+			logging.Warn(r.log, "warning", "code", string(w.Code), "tick", tick,
+				"detail", sentences(describeAnomaly(e.Boot, e.Obs, w, explain.SourceFaults.String)))
 		}
 	}
 	for _, w := range r.last.warnings {
@@ -55,15 +66,4 @@ func (r *Reporter) noteWarnings(e *loop.TickEvent, warnings []core.Anomaly, sour
 				"detail", sentences(explain.WithDetail("an earlier warning is over", explain.Meaning(w.Code))))
 		}
 	}
-}
-
-// staleSources returns a clause for each source whose price is not used.
-func staleSources(sources []Source) (clauses []string) {
-	for i := range sources {
-		if s := &sources[i]; !s.OK {
-			why := explain.SourceError(s.Why)
-			clauses = append(clauses, explain.WithDetail("the source "+s.Name+" is not used", why))
-		}
-	}
-	return clauses
 }

@@ -13,7 +13,7 @@ import (
 func TestListingProblem(t *testing.T) {
 	sources := &listing.Finding{Cause: "unlisted", NoQuorum: true}
 	market := &listing.Finding{Cause: "unlisted", NoQuorum: true, WrongMarket: true}
-	noQuorum := loop.Dependencies{NoQuorum: "why"}
+	noQuorum := loop.Dependencies{Prices: loop.SourceReading{NoQuorum: true}}
 	delisted := loop.Dependencies{Venue: venue.Access{Outage: "delisted", Unlisted: true}}
 	for name, c := range map[string]struct {
 		found *listing.Finding
@@ -45,11 +45,10 @@ func TestUnlistedMarketLastsUntilThePricesWork(t *testing.T) {
 	status := loop.RunStatus{State: &core.State{}}
 	r.NoteListing(&listing.Finding{Cause: "unlisted", NoQuorum: true})
 	r.NoteListing(&listing.Finding{}) // No exchange has responded.
-	for _, noQuorum := range []string{"the connection was refused", ""} {
-		want := noQuorum != ""
-		got := r.listingCheck(&status, &loop.Dependencies{NoQuorum: noQuorum})
+	for _, want := range []bool{true, false} {
+		got := r.listingCheck(&status, &loop.Dependencies{Prices: loop.SourceReading{NoQuorum: want}})
 		if got.present() != want || r.SuspectsListing() != want {
-			t.Errorf("%q: want a problem and a suspicion %t, got %+v and %t", noQuorum, want, got, r.SuspectsListing())
+			t.Errorf("want a problem and a suspicion %t, got %+v and %t", want, got, r.SuspectsListing())
 		}
 	}
 }

@@ -79,8 +79,6 @@ func wrong(c metav1.Condition) bool {
 		return c.Reason == v1alpha1.ReasonNoExchangeStop
 	case v1alpha1.ConditionUpToDate: // it is True with another reason if the volume can't grow
 		return c.Reason != v1alpha1.ReasonUpToDate
-	case v1alpha1.ConditionHealthy: // it is True as long as the other sources form a quorum
-		return c.Status != metav1.ConditionTrue || c.Reason == v1alpha1.ReasonSourceExcluded
 	}
 	return c.Status != metav1.ConditionTrue
 }

@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 )
 
 // explanation is what `why` prints as JSON.
@@ -44,14 +46,14 @@ func whyCommand(p *plugin) *cobra.Command {
 					Name:  td.Name,
 					Tick:  uint64(v.report.Tick),
 					State: td.Status.State,
-					Why:   explainState(v, time.Now()),
+					Why:   withUnusedSources(explainState(v, time.Now()), v),
 				})
 			}
 			if v.report.Decision == "" || td.Status.State != v1alpha1.StateRunning ||
 				td.Status.UnresolvedOrder != nil || v.stale(time.Now()) {
 				return describe(c.OutOrStdout(), v, time.Now())
 			}
-			_, err = fmt.Fprintln(c.OutOrStdout(), v.report.Decision)
+			_, err = fmt.Fprintln(c.OutOrStdout(), withUnusedSources(v.report.Decision, v))
 			return err
 		},
 	}
@@ -59,6 +61,11 @@ func whyCommand(p *plugin) *cobra.Command {
 	c.Flags().BoolVar(&specs, "specs", false, "also show the guards, and the inputs and outputs of each spec")
 	p.outputFlag(c)
 	return c
+}
+
+// withUnusedSources ends an explanation with the price sources that fail or disagree, if there are any.
+func withUnusedSources(why string, v *view) string {
+	return strings.TrimSpace(why + " " + status.UnusedSources(&v.report))
 }
 
 // whyAt prints the explanation of a tick from the agent's ledger.

@@ -21,6 +21,7 @@ spec:
   mode: Live
   oracle:
     exchanges:
+    - Kraken
     - Coinbase
     - Bitstamp
     maxAge: 1m

@@ -3,7 +3,7 @@ metadata:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 250a09a0ebb06f3710f7515b76ae71260b4db9bceab6696e3da4d28b0dd78c67
-    taudaemon.io/template-digest: e3b2cb508cdedb7cc54d4391539dd9c4572faa51f46c14bd0469a79ed83d52a9
+    taudaemon.io/template-digest: 7e6f8bb15ca171a6b025b8d0327cd360bd9274341b15d668a038f8fa0a19e64b
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -135,7 +135,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-bc2ea590dd
+      name: eth-usdc-taud-01d2fda157
     name: config
   - name: data
     persistentVolumeClaim:

@@ -116,14 +116,23 @@ func TestStatusTellsACauseOnce(t *testing.T) {
 	}
 }
 
-func TestStatusNamesASourceThatLacksTheMarket(t *testing.T) {
-	rows := sourceRows(&report.Status{
-		Report:      &v1alpha1.Report{},
-		Sources:     []report.Source{{Name: "coinbase", Why: report.SourceUnlisted}, {Name: "kraken", OK: true}},
-		StreamsDown: []string{"coinbase"},
-	})
-	const want = "coinbase does not list the market; taud check --venue shows what to change"
-	if len(rows) != 1 || rows[0].Text != want {
-		t.Errorf("want only %q, got %q", want, rows)
+func TestStatusNamesAFailedSourceOnce(t *testing.T) {
+	const faults = "source coinbase has failed since 2 Mar 12:47 UTC: the reply was HTTP 503"
+	s := &report.Status{
+		Report: &v1alpha1.Report{
+			Phase: v1alpha1.PhaseRunning, Healthy: true, OracleFresh: true, Sources: v1alpha1.SourcesReport{Faults: faults},
+		},
+		Sources:     []report.Source{{Name: "coinbase"}, {Name: "kraken", OK: true}},
+		StreamsDown: []string{"coinbase", "kraken"},
+	}
+	for _, problems := range [][]v1alpha1.Problem{nil, {{Code: "SourceDown", Detail: faults}}} {
+		s.Report.Problems = problems
+		var out strings.Builder
+		if err := printStatus(&out, &v1alpha1.TauDaemon{}, &state.Agent{}, s, false); err != nil {
+			t.Fatal(err)
+		}
+		if got := out.String(); strings.Count(got, "coinbase") != 1 || !strings.Contains(got, "kraken sent no live") {
+			t.Errorf("want the failed source once, and the other one's stream, got\n%s", got)
+		}
 	}
 }

@@ -121,7 +121,10 @@ func (q *question) explainTick(
 	}
 	after := aftermathOf(units, dir, rec, found, asOf.UTC())
 	losses := after.losses
-	units.TickMS = after.intervalMS
+	if after.boot != nil {
+		units.TickMS = after.boot.IntervalMS
+		units.Freshness = &after.boot.Params.Freshness
+	}
 	steps, err := explainSteps(units, dir, rec.Seq+1)
 	told := units.TickWithLosses(found, losses.NotBuying)
 	if q.current != nil && q.current.Tick == int64(found.Tick) {
@@ -137,6 +140,9 @@ func (q *question) explainTick(
 	if q.current != nil {
 		if block := report.BlockedSince(told, q.current); block != "" {
 			lines = append(lines, terminal.Line(explain.Sentences(block)))
+		}
+		if unused := status.UnusedSources(q.current); unused != "" {
+			lines = append(lines, terminal.Line(unused))
 		}
 	}
 	if after.burn != "" {
@@ -228,8 +234,8 @@ type aftermath struct {
 	// losses is empty without loss limits, and burn unless a winning trade has just ended.
 	losses status.LossText
 	burn   string
-	// intervalMS is the tick interval of that time, or 0.
-	intervalMS int64
+	// boot has the settings of that time. It is nil if they are unknown.
+	boot *core.Boot
 }
 
 // aftermathOf returns the aftermath of the tick t, whose record is rec.
@@ -240,9 +246,9 @@ func aftermathOf(units explain.Units, dir string, rec *ledger.Record, t *core.Ti
 		return aftermath{losses: status.LossText{Unknown: unknown}}
 	}
 	return aftermath{
-		losses:     status.DescribeBudget(units, state.BudgetStatus(&boot.Params, rec.UnixMilli), asOf),
-		burn:       units.Burn(boot, t, state),
-		intervalMS: boot.IntervalMS,
+		losses: status.DescribeBudget(units, state.BudgetStatus(&boot.Params, rec.UnixMilli), asOf),
+		burn:   units.Burn(boot, t, state),
+		boot:   boot,
 	}
 }
 

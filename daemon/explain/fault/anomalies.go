@@ -88,7 +88,7 @@ var anomalies = map[Code]Row{
 	OracleStale: {
 		Consequence: quarantined,
 		Cause:       "too few price sources agreed",
-		Remedy:      "check the network and the price sources in spec.oracle",
+		Remedy:      checkSources,
 		SameAs:      reason.StalePrices,
 		Outage:      Symptom,
 		Persists:    true,

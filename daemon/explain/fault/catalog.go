@@ -32,6 +32,8 @@ type Row struct {
 	Outage Role
 	// OwnDetail is true if the problem's detail quotes nobody, so that a notification may include it.
 	OwnDetail bool
+	// NamesSources is true if the problem's detail, and its notification, name the price sources that fail or disagree.
+	NamesSources bool
 	// Persists is true for the reason of a quarantine that is a state, and not a single event, so that a later
 	// tick shows whether it is over.
 	Persists bool

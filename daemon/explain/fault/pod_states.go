@@ -26,7 +26,7 @@ var podStates = map[Code]Row{
 	NoQuorum: {
 		Consequence: buysNothing,
 		Cause:       "too few sources have had a fresh price since the start",
-		Remedy:      "if this lasts, check the network and the price sources in spec.oracle",
+		Remedy:      checkSources,
 		SameAs:      reason.StalePrices,
 	},
 	TrialFailed: {

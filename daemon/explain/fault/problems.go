@@ -22,6 +22,7 @@ const (
 	StrategyDown       Code = "StrategyDown"
 	SecretUnusable     Code = "SecretUnusable"
 	NoCandles          Code = "NoCandles"
+	SourceDown         Code = "SourceDown"
 	DiskLow            Code = "DiskLow"
 	ArchiveFailing     Code = "ArchiveFailing"
 	NotNotifying       Code = "NotNotifying"
@@ -32,6 +33,9 @@ const (
 	NoExchangeStop  Code = "NoExchangeStop"
 	StopUnconfirmed Code = "StopUnconfirmed"
 )
+
+// checkSources is the remedy for too few prices. The network is no suspect if the sources respond, but disagree.
+const checkSources = "if this lasts, check those price sources and their entries in spec.oracle"
 
 // withoutAccount returns the codes, and all that fails while the daemon can't use its account at the venue.
 func withoutAccount(codes ...Code) []Code {
@@ -213,11 +217,20 @@ var problems = map[Code]Row{
 
 	// Prices and signals.
 	reason.StalePrices: {
-		Consequence: Consequence{Clause: "the agent has no price to trade on", Endangers: true, StopsHeartbeat: true},
-		Cause:       "too few sources have a fresh price",
-		Remedy:      "check the network and the price sources in spec.oracle",
-		Notify:      AtOnce,
-		Outage:      Symptom,
+		Consequence:  Consequence{Clause: "the agent has no price to trade on", Endangers: true, StopsHeartbeat: true},
+		Cause:        "too few sources agree on a fresh price",
+		Remedy:       checkSources,
+		Explains:     []Code{SourceDown},
+		Notify:       AtOnce,
+		Outage:       Symptom,
+		NamesSources: true,
+	},
+	SourceDown: {
+		Consequence:  Consequence{Clause: "the agent relies on fewer price sources than you have listed"},
+		Cause:        "a source keeps failing or disagreeing",
+		Remedy:       "repair that source, or replace it in spec.oracle",
+		Outage:       SideEffect,
+		NamesSources: true,
 	},
 	StrategyDown: {
 		Consequence: noSignals,

@@ -72,7 +72,7 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 			},
 			Blocks: blocks("Quarantined"),
 		},
-		"bad|Not buying after a fault|Check the network": {
+		"bad|Not buying after a fault|If this lasts, check those price sources": {
 			Quarantine: v1alpha1.QuarantineReport{Active: true, Reason: "OracleStale"}, Blocks: blocks("Quarantined"),
 		},
 		"bad|No stop at the exchange|": {

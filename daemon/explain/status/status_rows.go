@@ -26,6 +26,8 @@ type Agent struct {
 	// Verdict is zero if the daemon has no current report. The warnings are those of the report.
 	Verdict                       HealthVerdict
 	LimitWarning, StrategyWarning string
+	// SourceFaults names the price sources that fail or disagree, unless the cause or a problem does.
+	SourceFaults string
 	// Told is what the row "cause" tells. Only Details repeats it.
 	Told Told
 	// Problems are those that no other row describes: see FurtherProblems.
@@ -85,11 +87,25 @@ func (t *table) add(topic string, lines ...string) {
 	}
 }
 
-// Judge sets the verdict, and the problems that it leaves out.
+// Judge sets the verdict, and the problems and the faults of sources that it leaves out.
 func (a *Agent) Judge(s *Situation) {
 	a.Verdict = Judge(s)
 	a.Told = s.Told()
 	a.Problems = FurtherProblems(s)
+	isCause := a.Verdict.MustAct() && slices.Contains(a.Told, string(reason.StalePrices))
+	isProblem := slices.ContainsFunc(s.problems(), func(p v1alpha1.Problem) bool { return fault.Of(p.Code).NamesSources })
+	if s.Report != nil && s.NotReady.Code == "" && !isCause && !isProblem {
+		a.SourceFaults = s.Report.Sources.Faults
+	}
+}
+
+// UnusedSources returns a sentence with the price sources that fail or disagree although the last tick had its
+// quorum, or "". The explanation of a tick without a quorum names them itself.
+func UnusedSources(r *v1alpha1.Report) string {
+	if !r.OracleFresh || r.Sources.Faults == "" {
+		return ""
+	}
+	return explain.Sentences("price " + r.Sources.Faults)
 }
 
 // omits reports whether a row about that code would repeat the cause or a problem.
@@ -135,6 +151,7 @@ func Rows(a *Agent, now time.Time) []Row {
 	for _, p := range a.Problems {
 		t.add("problem", Problem(&p))
 	}
+	t.add("price sources", a.SourceFaults)
 	if a.Verdict.Level != LevelHeld { // or else the cause ends with it
 		t.add("warning", a.StrategyWarning)
 	}

@@ -71,7 +71,7 @@ func callFailure(err error) *remote.Failure {
 	case e.Code == http.StatusTooManyRequests && e.Kind == evm.HTTPError:
 		return &remote.Failure{Code: remote.RateLimit, Detail: e.Text, After: remote.DefaultWait}
 	case e.Kind == evm.HTTPError:
-		f.Code = remote.Status
+		f.Code = remote.StatusCode(e.Code)
 		f.Passing = false
 	case e.Kind == evm.RPCError:
 		f.Code = remote.Node

@@ -172,7 +172,7 @@ func TestBadServerIsAReasonByTheDeadline(t *testing.T) {
 			"status: the reply was HTTP 500"},
 		{"it blocks the country", func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(http.StatusUnavailableForLegalReasons)
-		}, "status: the reply was HTTP 451, so the exchange does not serve the country of this IP address"},
+		}, "restricted: the reply was HTTP 451, so the exchange does not serve the country of this IP address"},
 		{"it limits the rate", func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(http.StatusTooManyRequests)
 		},

@@ -168,8 +168,8 @@ func TestHermesIsAskedAsItsDocumentationSays(t *testing.T) {
 		{"what the URL carries stays", "?key=secret", ethUSD, "", "", ""},
 		{"a slash at the URL's end", "/", ethUSD, "", "", ""},
 		{"a token", "", ethUSD, "abc.DEF", file("token", "abc.DEF\n"), ""},
-		{"no token where one is wanted", "", ethUSD, "abc", "", "status: the reply was HTTP 401"},
-		{"a wrong one", "", ethUSD, "abc", file("wrong", "secret"), "status: the reply was HTTP 401"},
+		{"no token where one is wanted", "", ethUSD, "abc", "", "unauthorized: the reply was HTTP 401"},
+		{"a wrong one", "", ethUSD, "abc", file("wrong", "secret"), "unauthorized: the reply was HTTP 401"},
 		{"a token's file that is not there", "", ethUSD, "abc", none, "credentials: " + string(none) +
 			": expected a readable file: no such file or directory"},
 		{"an empty one", "", ethUSD, "abc", file("empty", "\n"), "credentials: " + dir +
@@ -219,7 +219,7 @@ func TestTokenThatWasReplacedIsTakenUp(t *testing.T) {
 		MaxConfidenceBps: 50,
 		TokenFile:        credential.File(path),
 	})
-	for _, c := range []struct{ token, want string }{{"first", "status: the reply was HTTP 401"}, {"second", ""}} {
+	for _, c := range []struct{ token, want string }{{"first", "unauthorized: the reply was HTTP 401"}, {"second", ""}} {
 		if err := os.WriteFile(path, []byte(c.token), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -308,7 +308,7 @@ func TestEachErrorOfHermesIsAReason(t *testing.T) {
 		want             string
 	}{
 		{"a question that it does not understand", "", http.StatusBadRequest, "status: the reply was HTTP 400"},
-		{"a token that is no longer good", "", http.StatusForbidden, "status: the reply was HTTP 403"},
+		{"a token that is no longer good", "", http.StatusForbidden, "forbidden: the reply was HTTP 403"},
 		{"a feed that is gone", "", http.StatusNotFound, "status: the reply was HTTP 404"},
 		{"an internal error", "", http.StatusInternalServerError, "status: the reply was HTTP 500"},
 		{"a gateway that finds nobody", "", http.StatusBadGateway, "status: the reply was HTTP 502"},

@@ -52,7 +52,7 @@ func TestDocumentThatCostsIsAskedForWithTheKeyOfNow(t *testing.T) {
 		asked int
 	}{
 		{"the key", func() {}, "", 1},
-		{"the server wants another one", func() { valid = "second" }, "status: the reply was HTTP 401", 2},
+		{"the server wants another one", func() { valid = "second" }, "unauthorized: the reply was HTTP 401", 2},
 		{"the key is replaced", func() { put("token", "second") }, "", 3},
 		{"its owner allows another host alone", func() { put(credential.AllowedHosts, "api.example") },
 			"credentials: " + dir + "/token: expected 127.0.0.1 in allowed-hosts next to it", 3},

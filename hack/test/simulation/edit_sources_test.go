@@ -119,8 +119,8 @@ func TestHolderOnAHostGoesBackFromEditedSourcesThatGiveNoPriceLong(t *testing.T)
 
 func TestPodNamesEditedSourcesThatGiveNoPriceAndSellsAsInAnOutage(t *testing.T) {
 	runHolder(t, "kraken 10s cluster", nil, func(e editor) {
-		typo := withSource("http: {url: 'https://typo.example', price: $.price}")
-		edit := "risk: {exchangeStop: false}\noracle: {maxAgeHeld: 1m, minQuorum: 3}"
+		typo := strings.Replace(withSource("http: {url: 'https://typo.example', price: $.price}"), "//b.", "//typo.", 1)
+		edit := "risk: {exchangeStop: false}\noracle: {maxAgeHeld: 1m}"
 		if e.restartWith(append(e.world.manifest, typo, edit)...) == sells {
 			t.Error("want no sale within oracle.maxAgeHeld, got one")
 		}

@@ -53,13 +53,15 @@ func (s *swarmWorld) newViolation(p property, tr *trade) violation {
 	// The daemon counts from its last reading with a quorum, which is up to a stop check earlier.
 	lost := s.testimony.longestWithoutQuorum
 	lostForLong := lost > 0 && lost+s.checkTime()+recall >= s.effective.Oracle.MaxAgeHeld.Value()
+	protected := tr.hadStop || s.trial.venue == paperVenue
+	outlasts := agentspec.OutlastsOutages(s.spec) && protected && !s.trial.has(boundedAge)
 	return violation{
 		property:        p,
 		venue:           s.trial.venue,
 		moments:         slices.Clone(s.testimony.recent),
 		levels:          tr.levels,
 		bookReachedStop: tr.lowestBid*0.998 <= tr.stop,
-		outageMaySell:   lostForLong && !agentspec.OutlastsOutages(s.spec),
+		outageMaySell:   lostForLong && !outlasts,
 		tolerance:       float64(s.spec.Oracle.ToleranceBps) / 10_000,
 		delays:          s.delays,
 		lateness:        s.lateness(),
@@ -186,7 +188,7 @@ var exceptions = []exception{
 		name:       "without any source, Paper has no price",
 		excuses:    []property{sellsBelowItsStop, obeysAnExit, sellsAtNoFalsePrice},
 		limitation: "While none of its sources works, a Paper agent has no current price",
-		applies:    func(v *violation, w witnesses) bool { return w.outage && v.venue == paperVenue },
+		applies:    func(v *violation, w witnesses) bool { return w.outage && v.venue == paperVenue && w.shown == 0 },
 	},
 	{
 		name:       outageSells,

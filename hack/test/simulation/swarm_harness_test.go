@@ -102,6 +102,9 @@ func (s *swarmWorld) prepare(w *world) {
 	w.intercept = s.serve
 	w.adjust = s.adjustConfig
 	w.cluster.allocation = s.effective.Economics.Capital
+	if s.trial.has(boundedAge) {
+		w.cluster.limits.MaxPriceAge = "5m"
+	}
 	if s.trial.has(priceOf100) {
 		w.price = 100 * fixed.One
 	}

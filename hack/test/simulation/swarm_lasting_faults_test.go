@@ -75,13 +75,17 @@ func drawPaperTwins(seed uint64) (onPaper, live trial) {
 		venue:   pick(r, "kraken", "binance"),
 		sources: pick(r, "pt", "CS", "tw", "ptw", "CSt", "ptwa"),
 		move:    pick(r, "stay", "sag", "drop", "drop", "crash", "soar"),
-		exit:    pick(r, noExit, noExit, noExit, flattenExit),
+		exit:    noExit,
 		settings: []setting{
 			{"risk.exchangeStop", "false"},
+			{"risk.maxDrawdownBps", "5000"},
 			{"risk.stopLossBps", "300"},
 			{"risk.takeProfitBps", "1000"},
 			{"tick.interval", pick(r, "15s", "1m", "5m")},
 		},
+	}
+	if live.move == "stay" && chance(r, 50) { // With two causes for a sale, chance would decide which comes first.
+		live.exit = flattenExit
 	}
 	if chance(r, 50) {
 		live.options = []string{afterGrace}
@@ -127,24 +131,28 @@ func comparePaperTwins(t *testing.T, first, end uint64) {
 	}
 }
 
-// oneOfTwoCases have one source down of two, in a fall of 10 %.
+// oneOfTwoCases have one source down of two, while the price falls.
 var oneOfTwoCases = []fixedCase{
 	{"Paper", "paper CS drop none; down@0" + stop3, 15 * time.Second, 1799, 1801, 58},
+	{"a flatten in a crash", "paper tw crash flatten; hung@0" + stop3, 90 * time.Second, 1499, 1501, 140},
 	{"Live", "kraken CS drop none; down@0" + stop3 + daemonStop, 15 * time.Second, 1799, 1801, 58},
 }
 
 func TestStopFollowsTheOnlyFreshSource(t *testing.T) { runCases(t, oneOfTwoCases, "") }
 
 func TestOneFailedSourceSellsOnlyWhereTheManifestSaysSo(t *testing.T) {
-	const oneDown = " stay none wait; down@1; tick.interval=1m" + stop3 + daemonStop
+	const oneDown = "; down@1; tick.interval=1m" + stop3
 	for line, want := range map[string]bool{
-		"kraken pCS" + oneDown + quorumOf3:                             false,
-		"paper pCS" + oneDown + quorumOf3:                              false,
-		"kraken pCS" + oneDown + quorumOf3 + "; oracle.maxAgeHeld=30s": false,
-		"kraken pCS" + oneDown + quorumOf3 + "; oracle.maxAgeHeld=0s":  true,
-		"kraken CS" + oneDown:                                          true,
+		"kraken pCS stay none wait" + oneDown + daemonStop + quorumOf3:                false,
+		"paper pCS stay none wait" + oneDown + daemonStop + quorumOf3:                 false,
+		"kraken pCS stay none wait" + oneDown + quorumOf3 + "; oracle.maxAgeHeld=30s": false,
+		"kraken pCS stay none wait" + oneDown + quorumOf3 + "; oracle.maxAgeHeld=0s":  true,
+		"kraken pCS stay none wait policy priceage" + oneDown + quorumOf3:             false,
+		"kraken CS stay none wait" + oneDown:                                          false,
+		"kraken CS stay none wait" + oneDown + daemonStop:                             true,
+		"kraken CS stay none wait policy priceage" + oneDown:                          true,
 	} {
-		if v := runLine(t, line); v.sold != want || v.failure() != nil {
+		if v := runLine(t, line); v.sold != want || v.failure() != nil || !slices.Contains(v.judged, sellsOnlyForACause) {
 			t.Errorf("%s: want sold=%t, got %+v and the violations %v", line, want, v.outcome, v.violations)
 		}
 	}

@@ -26,7 +26,7 @@ type witnesses struct {
 	trueSources, falseSources int // without the venue
 	trueVenue, falseVenue     bool
 	// outage is set if fewer sources are fresh than an exit needs: two, or one if that is the
-	// quorum or the agent trades on paper.
+	// quorum.
 	outage bool
 	// price is the true price, and shown is the bid that the venue shows, or 0.
 	price, shown float64
@@ -136,9 +136,9 @@ func (s *swarmWorld) hearWitnesses() {
 		}
 	}
 	now.outage = len(fresh) < min(2, int(s.effective.Oracle.MinQuorum))
-	// Without stop checks, a sell is repeated only at the next tick.
-	if s.trial.venue == paperVenue && s.spec.Risk.StopCheckInterval.Value() > 0 {
-		now.outage = len(fresh) == 0
+	// The paper venue bids the price of the only fresh source. Without stop checks, it learns that only at a tick.
+	if s.trial.venue == paperVenue && now.outage && len(fresh) == 1 && s.spec.Risk.StopCheckInterval.Value() > 0 {
+		now.shown = float(fresh[0])
 	}
 	if s.trial.venue != paperVenue && s.tickerBid() > 0 {
 		now.shown = float(s.tickerBid())

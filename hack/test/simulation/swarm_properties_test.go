@@ -183,7 +183,8 @@ func (s *swarmWorld) hasCauseToSell(tr *trade) bool {
 	strategySilent := s.spec.Strategy.SilentTicks > 0
 	hoursEnd := risk.TradingHours != nil && s.spec.OnStop == "Flatten"
 	ruleExits := slices.ContainsFunc(risk.Rules, func(r v1alpha1.Rule) bool { return r.Then == "Exit" })
-	byManifest := tooOld || strategySilent || hoursEnd || ruleExits
+	anyLossSells := s.effective.Risk.MaxDrawdownBps == 1 // A drawdown is rounded up.
+	byManifest := tooOld || strategySilent || hoursEnd || ruleExits || anyLossSells
 	return requested || reachedALevel || byManifest || !agentspec.OwnStrategy(s.spec)
 }
 

@@ -75,8 +75,9 @@ type trade struct {
 	// lowest and highest are the extremes of the true price, and lowestBid is that of the venue's
 	// book.
 	lowest, highest, lowestBid float64
-	// books are the exchange's as of the last step.
-	books books
+	// books are the exchange's as of the last step. hadStop is set once they have had an open order.
+	books   books
+	hadStop bool
 }
 
 // play runs the trial: a buy, perhaps a sale and another buy, and then the faults and the move.
@@ -317,6 +318,7 @@ func (s *swarmWorld) stepWith(tr *trade) {
 		s.judgeSale(tr, price)
 	}
 	tr.books = now
+	tr.hadStop = tr.hadStop || len(now.open()) > 0
 }
 
 // copyOfBooks returns the exchange's books as they are now. The paper venue changes its own in

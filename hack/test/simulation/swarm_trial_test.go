@@ -50,6 +50,8 @@ const (
 	secondTrade = "second"
 	// underPolicy runs the agent in a pod, under a RiskPolicy. A flatten is then the kill switch.
 	underPolicy = "policy"
+	// boundedAge gives that policy a maxPriceAge of five minutes.
+	boundedAge = "priceage"
 	// earlyFaults begins the faults before the buy.
 	earlyFaults = "early"
 	// slowFromBuy begins the fault delay with the request for the buy.
@@ -68,7 +70,8 @@ const (
 
 // trialOptions include the traits for a chain's block time.
 var trialOptions = slices.AppendSeq([]string{
-	secondTrade, underPolicy, earlyFaults, slowFromBuy, afterRise, priceOf100, ownersCoins, lateBuy, afterGrace,
+	secondTrade, underPolicy, boundedAge, earlyFaults, slowFromBuy, afterRise, priceOf100, ownersCoins, lateBuy,
+	afterGrace,
 }, maps.Values(blockTraits))
 
 // exchangeSources are the sources that oracle.exchanges names. They have streams.

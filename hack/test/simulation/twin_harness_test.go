@@ -65,6 +65,8 @@ type twin struct {
 	beat     atomic.Int64
 	// shift is how far a script has moved the price, in basis points.
 	shift atomic.Int64
+	// maintained, if set, names a price source that responds with 503.
+	maintained atomic.Pointer[string]
 	// premiumBps is how far the venue's price is above that of the other sources.
 	premiumBps int64
 	// trades are those of each market. booked has what they include of each order.
@@ -390,6 +392,9 @@ func (w *twin) unreachable(host string) bool {
 }
 
 func (w *twin) inMaintenance(host string) bool {
+	if source := w.maintained.Load(); source != nil && *source != "" && streamtest.Hosts[host] == *source {
+		return true
+	}
 	return (streamtest.Hosts[host] == w.venue || host == nodeHost) && w.during(maintenance)
 }
 

@@ -1,7 +1,10 @@
 package remote
 
 import (
+	"net/http"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
 // Code is the kind of a failure. The reason of a quote begins with it.
@@ -15,7 +18,7 @@ const (
 	Connect Code = "connect"
 	// Redirect means that the server redirected to another host, or too many times.
 	Redirect Code = "redirect"
-	// Status means an HTTP status other than 200.
+	// Status means an HTTP status other than 200 that has no code of its own: see StatusCode.
 	Status Code = "status"
 	// RateLimit means that the server is rate-limiting us.
 	RateLimit Code = "ratelimit"
@@ -29,12 +32,25 @@ const (
 	Volume     Code = "volume"
 	Confidence Code = "confidence"
 	// Credentials means that the file with the credentials cannot be used.
-	Credentials Code = "credentials"
+	Credentials Code = guard.ErrCredentials
 	// Node means that a blockchain node returned an error, or belongs to another chain.
 	Node Code = "node"
 	// Internal means a bug in the source.
 	Internal Code = "internal"
 )
+
+// StatusCode returns the code for an HTTP status other than 200 that reports no rate limit.
+func StatusCode(status int) Code {
+	switch status {
+	case http.StatusUnauthorized:
+		return guard.ErrUnauthorized
+	case http.StatusForbidden:
+		return guard.ErrForbidden
+	case http.StatusUnavailableForLegalReasons:
+		return guard.ErrRestricted
+	}
+	return Status
+}
 
 // Failure is why a source has no price.
 type Failure struct { //nolint:errname // callers read remote.Failure

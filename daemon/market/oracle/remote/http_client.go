@@ -137,7 +137,7 @@ func StatusFailure(r *http.Response) *Failure {
 	if f := Limited(r, body); f != nil {
 		return f
 	}
-	f := &Failure{Code: Status, Detail: "the reply was HTTP " + statusText(r.StatusCode),
+	f := &Failure{Code: StatusCode(r.StatusCode), Detail: "the reply was HTTP " + statusText(r.StatusCode),
 		Passing: r.StatusCode >= http.StatusInternalServerError}
 	if wait, asked := retryAfter(r.Header); asked {
 		f.Code = RateLimit

@@ -85,7 +85,7 @@ func TestRetryDelay(t *testing.T) {
 			Failure{Code: RateLimit, After: 2 * time.Second}},
 		{"a server's error may pass", 502, nil, Failure{Code: Status, Passing: true}},
 		{"a mistake of ours will not", 404, nil, Failure{Code: Status}},
-		{"nor will a missing token", 401, nil, Failure{Code: Status}},
+		{"nor will a missing token", 401, nil, Failure{Code: "unauthorized"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

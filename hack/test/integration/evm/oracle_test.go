@@ -84,6 +84,10 @@ func TestChainlinkFeedIsReadAndItsRoundsAreChecked(t *testing.T) {
 	if q := c.poll(s); q.Err != "" {
 		t.Fatalf("found %+v", q)
 	}
+	minutesLater := (int64(c.head().Time) + 120) * 1000
+	if q := s.Poll(t.Context(), 1, minutesLater); !strings.HasSuffix(q.Err, "the latest block is 2m0s old") {
+		t.Errorf("a chain that stands still: found %+v", q)
+	}
 	c.sends(c.owner, feed, setDecimals.Pack(uint8(18)))
 	if q := c.poll(s); !strings.HasPrefix(q.Err, "price: expected a feed of 8 decimals, found 18") {
 		t.Fatalf("a feed that changed its decimals: found %+v", q)

@@ -55,6 +55,7 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 	}
 	all = append(all, burnWarnings(s)...)
 	all = append(all, stretchedSpans(c)...)
+	all = append(all, sourceWarnings(c)...)
 	if limit := c.Params.Costs.SlippageBps; c.Venue.Live != nil && !c.Params.Pool && limit < leastSlippageBps {
 		all = append(all, fmt.Sprintf("spec.economics.slippageBpsLimit: with %d, a buy fails whenever the exchange "+
 			"asks over %s more than the price sources, which is common; set it to 50, and if a RiskPolicy "+

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -39,7 +40,7 @@ func TestKeyThatGitWouldCommitIsAWarning(t *testing.T) {
 			if out, err := exec.Command("sh", "-ec", script).CombinedOutput(); err != nil {
 				t.Fatalf("%v: %s", err, out)
 			}
-			var cfg config.Config
+			cfg := config.Config{Resource: &v1alpha1.TauDaemon{}}
 			cfg.Paths.LedgerDir = "data"
 			cfg.Strategy.HTTPToken = "secrets/token"
 			var found string
