@@ -63,13 +63,13 @@ func readSetupToGuard(c *config.Config, cause error) (*Setup, error) {
 // AnnounceFailedStart notifies the owner that the agent can't start because of err. An agent without a
 // position does so only if it has run before. However often a supervisor
 // repeats the start, the owner is notified once.
-func AnnounceFailedStart(ctx context.Context, c *config.Config, log logr.Logger, err error) {
+func AnnounceFailedStart(ctx context.Context, c *config.Config, shared *notify.Shared, log logr.Logger, err error) {
 	head, unreadable := replay.Head(c.Paths.LedgerDir) //nolint:contextcheck // a partial replay is of no use
 	flat := unreadable == nil && head.State.Position.Qty == 0 && head.State.Open == nil
 	if flat && head.State.Tick == 0 {
 		return
 	}
-	n := notify.New(ctx, c, log)
+	n := notify.New(ctx, c, shared, log)
 	defer n.Close()
 	if unreadable == nil && !ledger.Provisional(c.Paths.LedgerDir) {
 		n.Resume(&head.State, false)

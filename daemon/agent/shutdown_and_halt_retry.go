@@ -81,7 +81,7 @@ func (d *daemon) exitsCleanly(err error) bool {
 // stays halted, and serves the reason. Outside a pod failStart returns the error.
 func (d *daemon) failStart(ctx context.Context, reason fault.HaltReason, err error) error {
 	if c, invalid := d.load(); invalid == nil && reason == fault.HaltInvalidConfig {
-		AnnounceFailedStart(ctx, c, d.log, err)
+		AnnounceFailedStart(ctx, c, d.notifications, d.log, err)
 	}
 	if d.platform.podUID() == "" {
 		return err

@@ -66,7 +66,9 @@ type daemon struct {
 	// pushes is the strategy's inbox for proposals, or nil if it has none.
 	pushes   *strategy.Inbox
 	notifier *notify.Notifier // notifier is nil if no notifications are configured.
-	known    leaseHistory
+	// notifications outlasts the run, so that a restart forgets neither a quota nor a waiting message.
+	notifications *notify.Shared
+	known         leaseHistory
 	openedLedger
 	archive    *archiving     // archive is nil if the ledger has none.
 	inbox      *command.Inbox // inbox holds the user's queued commands.
@@ -127,10 +129,11 @@ func Run(ctx context.Context, o Options) error {
 	defer logQueue.Close()
 	var held stateFolder
 	defer held.unlock()
+	notifications := cmp.Or(cmp.Or(o.Member, &Member{}).Notifications, &notify.Shared{})
 	for {
 		d := &daemon{
 			load: o.Load, stateFolder: held, version: o.Version, host: o.Host, logQueue: logQueue,
-			bootID: lease.NewBootID(), member: cmp.Or(o.Member, &Member{}),
+			bootID: lease.NewBootID(), member: cmp.Or(o.Member, &Member{}), notifications: notifications,
 		}
 		d.token = o.Token
 		d.manifest = o.Text

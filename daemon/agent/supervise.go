@@ -49,9 +49,8 @@ type Member struct {
 	Others      func() []report.Other
 	// InboxAtRoot is set if the agent also gets the proposals that name no agent.
 	InboxAtRoot bool
-	// Heartbeats and Outages are shared by all agents of the process.
-	Heartbeats *notify.Heartbeats
-	Outages    *notify.Outages
+	// Notifications is shared by all agents of the process.
+	Notifications *notify.Shared
 
 	web atomic.Pointer[web]
 }
@@ -157,11 +156,8 @@ func (d *daemon) startNotifier(ctx context.Context) {
 	if isTerminal(d.host.log()) {
 		newNotifier = notify.NewNarrating
 	}
-	d.notifier = newNotifier(ctx, d.Config, d.log)
+	d.notifier = newNotifier(ctx, d.Config, d.notifications, d.log)
 	d.closers.addStop(notifications, d.notifier.Close)
-	if d.member.Heartbeats != nil {
-		d.notifier.Share(d.member.Heartbeats, d.member.Outages)
-	}
 }
 
 // CheckStart returns why the agent would not start, or would start only to guard a position. It

@@ -23,7 +23,7 @@ import (
 func TestFirstTickShowsTheSignalTheNextChanceAndTheHistory(t *testing.T) {
 	a := newCandleAgent(t, core.Long)
 	var screen strings.Builder
-	narrator := notify.NewNarrating(t.Context(), configtest.New(t, config.Machine{}, a.Spec),
+	narrator := notify.NewNarrating(t.Context(), configtest.New(t, config.Machine{}, a.Spec), &notify.Shared{},
 		logging.NewText(&screen, nil))
 	defer narrator.Close()
 	dashboard := dashboard.New(dashboard.Options{Candle: time.Minute,

@@ -39,9 +39,7 @@ func Run(ctx context.Context, m config.Machine, o agent.Options) error {
 	p := newPlan(o.Manifest, m)
 	o.Text = p.text
 	if err := p.refusal(); err != nil {
-		for _, c := range p.orphans {
-			agent.AnnounceFailedStart(ctx, c, logr.Discard(), err)
-		}
+		announceFailedStart(ctx, p.orphans, err)
 		return err
 	}
 	level, err := logging.ParseLevel(p.members[0].Config.Log.Level)
@@ -62,13 +60,11 @@ func Run(ctx context.Context, m config.Machine, o agent.Options) error {
 	}
 	defer stopServing()
 
-	heartbeats := &notify.Heartbeats{AllWork: p.allWork}
-	outages := &notify.Outages{}
+	notifications := &notify.Shared{AllWork: p.allWork}
 	failures := make([]error, len(p.members))
 	var running task.Group
 	for i, member := range p.members {
-		member.Heartbeats = heartbeats
-		member.Outages = outages
+		member.Notifications = notifications
 		own := o
 		own.Member = member
 		own.Load = func() (*config.Config, error) { return member.Config, nil }
@@ -82,10 +78,22 @@ func Run(ctx context.Context, m config.Machine, o agent.Options) error {
 
 // failStart notifies the owner of each position that the process can't start, and returns err.
 func (p *plan) failStart(ctx context.Context, err error) error {
+	var all []*config.Config
 	for _, m := range p.members {
-		agent.AnnounceFailedStart(ctx, m.Config, logr.Discard(), err)
+		all = append(all, m.Config)
 	}
+	announceFailedStart(ctx, all, err)
 	return err
+}
+
+// announceFailedStart notifies the owners of all agents concurrently, so that their messages share requests.
+func announceFailedStart(ctx context.Context, all []*config.Config, err error) {
+	var shared notify.Shared
+	var announcing task.Group
+	for _, c := range all {
+		announcing.Go(func() { agent.AnnounceFailedStart(ctx, c, &shared, logr.Discard(), err) })
+	}
+	announcing.Wait()
 }
 
 // logSums logs what the file puts at stake. Call it before the agents start, because they replace
@@ -125,16 +133,16 @@ func watch(ctx context.Context, o agent.Options, log logr.Logger) error {
 			}
 		}
 		if hung && !announced {
-			announceHang(ctx, o.Member.Config, log)
+			announceHang(ctx, o.Member, log)
 		}
 		announced = hung
 	}
 }
 
-func announceHang(ctx context.Context, c *config.Config, log logr.Logger) {
+func announceHang(ctx context.Context, m *agent.Member, log logr.Logger) {
 	logging.Warn(log, "the agent hangs, and will not sell at its stop; restart taud run")
 	logPanic := func(p *task.PanicError) { log.Error(p, "the notification failed", "stack", p.Stack) }
-	n := notify.New(task.WithSupervisor(ctx, logPanic), c, log)
+	n := notify.New(task.WithSupervisor(ctx, logPanic), m.Config, m.Notifications, log)
 	defer n.Close()
 	n.Hung()
 }

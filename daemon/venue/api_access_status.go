@@ -13,7 +13,8 @@ type Access struct {
 	Refusal string
 	// Outage is why the exchange does not serve requests, or why the market is closed.
 	Outage string
-	// ResponseTime is httpx.Latency.Response. While it is above 0, a request that times out is no Outage.
+	// ResponseTime is httpx.Latency.Response, unless that is rare. Beside any slow response, a request that times
+	// out is no Outage.
 	ResponseTime time.Duration
 	// Unlisted is true if the exchange does not know the market, and Restricted if it does not serve
 	// the country of this IP address. Each is the cause of the Refusal or the Outage.

@@ -72,11 +72,12 @@ var anomalies = map[Code]Row{
 		Notify:      Never,
 	},
 	VenueUnreachable: {
-		Consequence: buysNothing,
-		Cause:       "the account's balances are unknown",
-		Remedy:      "if this lasts, check the exchange's status page and your network",
-		SameAs:      reason.BalancesUnknown,
-		Outage:      Symptom,
+		Consequence:  buysNothing,
+		Cause:        "the account's balances are unknown",
+		Remedy:       "if this lasts, check the exchange's status page and your network",
+		SameAs:       reason.BalancesUnknown,
+		PreventsSale: true,
+		Outage:       Symptom,
 	},
 	BidBelowFloor: {
 		Consequence: buysNothing,
@@ -183,10 +184,11 @@ var anomalies = map[Code]Row{
 		Remedy:      "if this recurs, lengthen tick.interval or raise economics.slippageBpsLimit",
 	},
 	BalanceLow: {
-		Consequence: quarantined,
-		Cause:       "the account holds less than the agent bought",
-		Remedy:      "check whether the coins were withdrawn, or are in another order",
-		SameAs:      reason.CoinsMissing,
+		Consequence:  quarantined,
+		Cause:        "the account holds less than the agent bought",
+		Remedy:       "check whether the coins were withdrawn, or are in another order",
+		SameAs:       reason.CoinsMissing,
+		PreventsSale: true,
 	},
 	PositionGone: {
 		Consequence: buysNothing,

@@ -37,6 +37,10 @@ type Row struct {
 	// Persists is true for the reason of a quarantine that is a state, and not a single event, so that a later
 	// tick shows whether it is over.
 	Persists bool
+	// Tolerated is true if the fault endangers a position, but stops still sell it in most cases.
+	Tolerated bool
+	// PreventsSale is true for an anomaly that shows that the position can't be sold.
+	PreventsSale bool
 	// HasHashes is true if the detail of a halt is too technical for an Event.
 	HasHashes bool
 	// HoldsUpgrade is true if the fault keeps the agent's rollout slot although it endangers no position.
@@ -127,6 +131,9 @@ func merge(groups ...map[Code]Row) map[Code]Row {
 
 // Of returns the row of a code. It returns the zero Row for an unknown code.
 func Of[C ~string](code C) Row { return catalog[Code(code)] }
+
+// Pages reports whether the fault is worth waking the owner of a position.
+func (r Row) Pages() bool { return r.Consequence.Endangers && !r.Tolerated || r.PreventsSale }
 
 // Statement returns the consequence and the cause in one clause, or "" for the zero Row.
 func (r Row) Statement() string {

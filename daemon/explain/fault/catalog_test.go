@@ -84,6 +84,18 @@ func TestRowsAreComplete(t *testing.T) {
 
 // TestCauseStopsTheHeartbeatInPlaceOfItsSymptom matters because a report lists only the cause. Slowness is
 // the exception, because a sale that it delays for long is listed too.
+func TestEveryProblemThatEndangersAPositionPages(t *testing.T) {
+	for code, row := range problems {
+		tolerated := code == VenueSlow || code == "StalePrices"
+		if want := row.Consequence.Endangers && !tolerated; row.Pages() != want {
+			t.Errorf("%s: want a page %t, got the opposite", code, want)
+		}
+	}
+	if !Of(VenueUnreachable).Pages() || !Of(BalanceLow).Pages() {
+		t.Error("want a page for unknown balances and for missing coins, got none")
+	}
+}
+
 func TestCauseStopsTheHeartbeatInPlaceOfItsSymptom(t *testing.T) {
 	for code, row := range problems {
 		for _, effect := range row.Explains {

@@ -105,9 +105,10 @@ var problems = map[Code]Row{
 		Cause:       "the exchange is slow",
 		Remedy:      "if this lasts, check the exchange's status page and your network",
 		// A sale that keeps failing is still listed, because slowness alone prevents none.
-		Explains: []Code{reason.OrderUnresolved, reason.BalancesUnknown},
-		Notify:   AtOnce,
-		Outage:   Symptom,
+		Explains:  []Code{reason.OrderUnresolved, reason.BalancesUnknown},
+		Tolerated: true,
+		Notify:    AtOnce,
+		Outage:    Symptom,
 	},
 
 	// The chain.
@@ -221,6 +222,7 @@ var problems = map[Code]Row{
 		Cause:        "too few sources agree on a fresh price",
 		Remedy:       checkSources,
 		Explains:     []Code{SourceDown},
+		Tolerated:    true,
 		Notify:       AtOnce,
 		Outage:       Symptom,
 		NamesSources: true,
@@ -288,8 +290,8 @@ var problems = map[Code]Row{
 	},
 	NotNotifying: {
 		Consequence: Consequence{Clause: "you may miss notifications"},
-		Cause:       "the agent can't reach a receiver or the heartbeat's URL",
-		Remedy:      "check spec.notifications and its Secrets",
+		Cause:       "the agent's requests to a receiver or to the heartbeat's URL fail",
+		Remedy:      "wait if a quota is used up, and otherwise check spec.notifications and its Secrets",
 		Outage:      SideEffect,
 	},
 	NotListening: {

@@ -60,6 +60,9 @@ func (n *Notifier) announceRequest(s loop.RunStatus, ms int64) {
 	now := s.Request
 	n.request = now
 	ended := before != nil && (now == nil || before.ID != now.ID)
+	if ended && n.askedAlarm != nil {
+		n.askedAlarm.over.Store(true)
+	}
 	if ended && !s.State.Holds() {
 		n.announceLapse(before, ms)
 	}
@@ -84,7 +87,10 @@ func (n *Notifier) announceRequest(s loop.RunStatus, ms int64) {
 		return
 	}
 	n.asked = *now
-	n.post(n.describeRequest(s, ms))
+	n.askedAlarm = &alarm{}
+	m := n.describeRequest(s, ms)
+	m.alarm = n.askedAlarm
+	n.post(m)
 }
 
 // describeRequest asks for an approval. A lock screen shows the first line, which ends with the

@@ -9,10 +9,10 @@
 //
 // The loop never waits for a receiver, and no receiver waits for another. A chat service that hangs
 // must not delay a sell. [Notifier.Close] waits for five seconds at most. No log line or error has
-// a part of a URL or of a response, because a webhook's URL is its credential.
+// a part of a URL, because a webhook's URL is its credential. sender.go has the rule for delivery.
 //
 // # Limitations
 //
-// The queues are in memory. A crash loses them, and a full one drops new notifications. One whose
-// response is lost may arrive twice. The ledger is the complete record.
+// The queues are in memory. A crash loses them, and a full one drops its least urgent notifications. One
+// whose response is lost may arrive twice. The ledger is the complete record.
 package notify

@@ -45,6 +45,7 @@ const (
 	Stopped      Event = "stopped"
 	Halted       Event = "halted"
 	Summary      Event = "summary"
+	Delivery     Event = "delivery"
 )
 
 // tradeReasons holds the notifications that also become Kubernetes Events.
@@ -81,7 +82,7 @@ type Notification struct {
 	// question is the title of a request, and expires is when it lapses.
 	question string
 	expires  time.Time
-	// alarm is set for a problem and for its all-clear.
+	// alarm is set for a problem, its all-clear, a request and a halt.
 	alarm *alarm
 }
 
@@ -382,6 +383,7 @@ func (n *Notifier) Stopped(l *loop.Loop, err error) {
 		return
 	case halted:
 		n.halt = halt.Reason
+		m.alarm = &n.haltAlarm
 		m.Event = Halted
 		m.Reason = string(halt.Reason)
 		m.Text = "Halted. " + n.haltText(halt, strings.TrimSpace(m.Text))

@@ -30,21 +30,29 @@ type recorder struct {
 }
 
 func newRecorder(t *testing.T) recorder {
-	r := &receiver{endpoint: newEndpoint(config.Endpoint{}, logr.Discard()), queue: make(chan Notification, queueSize)}
+	r := &receiver{sender: newSender(newEndpoint(config.Endpoint{})), log: logr.Discard()}
 	about := Notification{Agent: "eth", Mode: "Live", Market: "ETH/USD"}
 	return recorder{&Notifier{
 		receivers: []*receiver{r}, about: about, units: explain.UnitsOf(about.Market), haltFile: t.TempDir() + "/halt",
-		ruleAnnounced: map[string]time.Time{}, outages: &Outages{}, denials: denials{},
+		ruleAnnounced: map[string]time.Time{}, shared: &Shared{}, denials: denials{},
 		lastListed: map[string]time.Time{},
 	}, t}
+}
+
+// take empties the queue.
+func (r recorder) take() (all []Notification) {
+	for _, m := range r.receivers[0].waiting {
+		all = append(all, m.Notification)
+	}
+	r.receivers[0].waiting = nil
+	return all
 }
 
 // expect takes the queued notifications, and compares their texts.
 func (r recorder) expect(want ...string) (all []Notification) {
 	r.t.Helper()
 	var texts []string
-	for queue := r.receivers[0].queue; len(queue) > 0; {
-		n := <-queue
+	for _, n := range r.take() {
 		plain.Check(r.t, n.Text)
 		all = append(all, n)
 		texts = append(texts, n.Text)
@@ -436,10 +444,10 @@ func TestProblems(t *testing.T) {
 		"a confirmed stop": {{0, confirmed(15*s, live), nil}, {m, confirmed(15*s, live), nil}},
 		"a stop on paper":  {{0, confirmed(m, ""), nil}, {m, confirmed(2*m, ""), nil}},
 		"an unconfirmed stop": {
-			{16 * s, confirmed(16*s, live), nil}, {35 * s, confirmed(35*s, live), nil},
-			{36 * s, confirmed(36*s, live),
+			{16 * s, confirmed(16*s, live), nil}, {55 * s, confirmed(55*s, live), nil},
+			{56 * s, confirmed(56*s, live),
 				[]string{unconfirmed + " See the status for the cause, and look the order up at the exchange."}},
-			{40 * s, confirmed(0, live), []string{"An earlier problem is over. It was “" + unconfirmed + "”"}},
+			{m, confirmed(0, live), []string{"An earlier problem is over. It was “" + unconfirmed + "”"}},
 		},
 		"no exchange stop": {{0, flat, nil}, {m, flat, nil}, {2 * m, unprotected, nil},
 			{3 * m, unprotected, []string{

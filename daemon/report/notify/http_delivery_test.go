@@ -3,8 +3,10 @@ package notify
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -27,6 +29,8 @@ const (
 	refuses = -2
 )
 
+var preamble = regexp.MustCompile(`(Delayed from .* – )?test \(Paper\): `)
+
 // service gives its responses in turn, and then 200.
 type service struct {
 	responses []int
@@ -35,7 +39,7 @@ type service struct {
 
 func (s *service) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, _ := io.ReadAll(cmp.Or[io.Reader](r.Body, http.NoBody))
-	s.bodies = append(s.bodies, strings.TrimPrefix(string(body), "test (Paper): "))
+	s.bodies = append(s.bodies, preamble.ReplaceAllString(string(body), ""))
 	status := http.StatusOK
 	if len(s.responses) > 0 {
 		status = s.responses[0]
@@ -57,13 +61,16 @@ func (s *service) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // connect returns a Notifier with a receiver for each service, and its log. Read that after Close.
 func connect(t *testing.T, services ...*service) (*Notifier, *strings.Builder) {
-	receivers := strings.Repeat("{format: Ntfy, url: 'https://ntfy.example/s3cr3t'},", len(services))
+	var receivers string
+	for i := range services {
+		receivers += fmt.Sprintf("{format: Ntfy, url: 'https://ntfy.example/s3cr3t%d'},", i)
+	}
 	c := configtest.New(t, config.Machine{},
 		"economics: {tradeQuantity: '1'}\nnotifications: {receivers: ["+receivers+"]}")
 	c.Name = "test"
 	var mu sync.Mutex
 	var log strings.Builder
-	n := New(t.Context(), c, funcr.New(func(_, line string) {
+	n := New(t.Context(), c, &Shared{}, funcr.New(func(_, line string) {
 		mu.Lock()
 		defer mu.Unlock()
 		log.WriteString(line + "\n")
@@ -80,9 +87,9 @@ func TestDelivery(t *testing.T) {
 		want      []string
 		logged    string
 	}{
-		"retried in order":     {[]int{500, 429, refuses, hangs}, []string{"a", "a", "a", "a", "a", "b"}, "found 429"},
-		"rejected for good":    {[]int{404}, []string{"a", "b"}, "found 404"},
-		"redirected, and lost": {[]int{301}, []string{"a", "b"}, "found 301"},
+		"retried":    {[]int{500, 429, refuses, hangs}, slices.Repeat([]string{"a\n\nb"}, 5), "rate limit"},
+		"refused":    {[]int{404}, []string{"a\n\nb", "a\n\nb"}, "HTTP 404"},
+		"redirected": {[]int{301}, []string{"a\n\nb", "a\n\nb"}, "HTTP 301"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -105,21 +112,25 @@ func TestDelivery(t *testing.T) {
 
 func TestDeadReceiverHoldsUpNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		dead := &service{responses: []int{hangs}}
+		dead := &service{responses: slices.Repeat([]int{hangs}, 1000)}
 		alive := &service{}
 		n, log := connect(t, dead, alive)
-		begun := time.Now()
 		for range 2 * queueSize {
+			begun := time.Now()
 			n.post(Notification{Text: "a"})
-			synctest.Wait()
+			if took := time.Since(begun); took > 0 {
+				t.Fatalf("expected no wait for a receiver, found %v", took)
+			}
+			time.Sleep(2 * chatPause)
 		}
-		if len(alive.bodies) != 2*queueSize || time.Since(begun) > 0 {
-			t.Errorf("expected all notifications at the other receiver at once, found %d after %v",
-				len(alive.bodies), time.Since(begun))
-		}
+		begun := time.Now()
 		n.Close()
-		if took := time.Since(begun); took != drainTime || !strings.Contains(log.String(), "the queue is full") {
-			t.Errorf("expected Close to take %v, and a full queue in the log, found %v and %s", drainTime, took, log)
+		if len(alive.bodies) != 2*queueSize || len(n.receivers[0].waiting) != queueSize {
+			t.Errorf("expected all notifications at the other receiver and a full queue, found %d and %d",
+				len(alive.bodies), len(n.receivers[0].waiting))
+		}
+		if took := time.Since(begun); took != drainTime || !strings.Contains(log.String(), `"count"=512`) {
+			t.Errorf("expected Close to take %v, and the losses in the log, found %v and %s", drainTime, took, log)
 		}
 	})
 }
@@ -141,7 +152,7 @@ func TestHeartbeatNeedsAnAgentThatWorks(t *testing.T) {
 		"without its archive":  {with(problems{{Code: "ArchiveFailing", NeedsFix: true}}), 4},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			n := &Notifier{beats: make(chan struct{}, 100), beatTo: &endpoint{}, heartbeats: &Heartbeats{}}
+			n := &Notifier{beats: make(chan struct{}, 100), monitor: &monitor{}, shared: &Shared{}}
 			for range 24 {
 				n.beat(&c.report)
 				time.Sleep(5 * time.Second)
@@ -157,14 +168,13 @@ func TestHeartbeatOfOneAgentEndsTheFailureOfAnother(t *testing.T) {
 	c := configtest.New(t, config.Machine{},
 		"economics: {tradeQuantity: '1'}\nnotifications: {heartbeat: {url: 'https://ping.example/a'}}")
 	synctest.Test(t, func(t *testing.T) {
-		monitor := &service{responses: []int{refuses}}
-		shared := &Heartbeats{}
+		pinged := &service{responses: []int{refuses}}
+		shared := &Shared{}
 		var agents [2]*Notifier
 		for i := range agents {
-			agents[i] = New(t.Context(), c, logr.Discard())
+			agents[i] = New(t.Context(), c, shared, logr.Discard())
 			defer agents[i].Close()
-			agents[i].Share(shared, &Outages{})
-			agents[i].beatTo.client.Transport = monitor
+			agents[i].monitor.client.Transport = pinged
 		}
 		for sender, wantFailure := range []bool{true, false} {
 			agents[sender].beat(&v1alpha1.Report{OracleFresh: true})
@@ -202,6 +212,7 @@ func TestFormats(t *testing.T) {
 }
 
 func TestProblemThatEndsBeforeItsWarningArrivesIsDropped(t *testing.T) {
+	const repaired = "This receiver had refused the notifications, and accepts them again."
 	const allClear = "An earlier problem is over. It was “P.”"
 	for name, c := range map[string]struct {
 		responses []int
@@ -211,7 +222,7 @@ func TestProblemThatEndsBeforeItsWarningArrivesIsDropped(t *testing.T) {
 		"delivered":             {nil, []string{"a"}, []string{"P. A.", allClear}},
 		"still being retried":   {[]int{hangs}, []string{"a"}, []string{"P. A."}},
 		"still queued":          {[]int{hangs}, []string{"a", "b"}, []string{"P. A."}},
-		"given up":              {[]int{404}, []string{"a"}, []string{"P. A."}},
+		"refused":               {[]int{429}, []string{"a"}, []string{"P. A.", repaired}},
 		"one of two is through": {[]int{200, hangs}, []string{"a", "b"}, []string{"P. A.", "P. B.", allClear}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -220,7 +231,7 @@ func TestProblemThatEndsBeforeItsWarningArrivesIsDropped(t *testing.T) {
 			var p problem
 			for _, remedy := range c.remedies {
 				n.begin(&p, finding{code: "P", text: "P.", remedy: remedy}, &v1alpha1.Report{}, time.Now())
-				synctest.Wait()
+				time.Sleep(chatPause + 2*gatherTime)
 			}
 			n.end(&p, time.Now())
 			time.Sleep(time.Hour)

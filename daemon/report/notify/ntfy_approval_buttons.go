@@ -7,7 +7,7 @@ import (
 	"crypto/rand"
 	"crypto/subtle"
 	"encoding/json"
-	"fmt"
+	"errors"
 	"net/http"
 	"net/url"
 	"path"
@@ -15,7 +15,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
-	"github.com/taudaemon/taudaemon/daemon/sys/task"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
 
 // This file holds ntfy's Approve and Deny buttons, which need no open port. Each publishes a secret of
@@ -38,39 +38,59 @@ type buttons struct {
 	request, topic string
 	// approve and deny are the secrets.
 	approve, deny string
-	cancel        context.CancelFunc
-	listening     task.Group
+	// arrived is closed once the service has accepted the request, so that a button can be pressed.
+	arrived chan struct{}
 }
 
-// newButtons returns buttons for the request n. They work until it expires, or until close.
-func (r *receiver) newButtons(ctx context.Context, n Notification) *buttons {
-	b := &buttons{request: n.Request, topic: replyPrefix + rand.Text(), approve: rand.Text(), deny: rand.Text()}
-	open, cancel := context.WithDeadline(ctx, n.expires)
-	b.cancel = cancel
-	b.listening.OnPanic = task.Supervisor(ctx)
-	// Use a separate endpoint, because only the receiver's goroutine may use r's.
-	e := &endpoint{Endpoint: r.Endpoint, client: r.client, log: r.log, undelivered: new(lastFailure)}
-	b.listening.Go(func() {
-		for open.Err() == nil {
-			if pressed, ok := b.listen(open, e); ok {
-				e.deliver(ctx, r.answer(ctx, pressed), nil)
-				return
-			}
-			select {
-			case <-open.Done():
-			case <-time.After(resubscribeAfter):
-			}
+// buttonMaker returns the function that makes the buttons of r's requests. They work until their request
+// expires, the next one is made, or ctx is done.
+func (n *Notifier) buttonMaker(ctx context.Context, r *receiver, stateDir string) func(Notification) *buttons {
+	disable := func() {}
+	return func(m Notification) *buttons {
+		disable()
+		b := &buttons{
+			request: m.Request, topic: replyPrefix + rand.Text(), approve: rand.Text(), deny: rand.Text(),
+			arrived: make(chan struct{}),
 		}
-	})
-	return b
+		open, cancel := context.WithDeadline(ctx, m.expires)
+		disable = cancel
+		n.background.Go(func() {
+			defer cancel()
+			if pressed, ok := b.awaitPress(open, r); ok {
+				result := answer(ctx, stateDir, pressed)
+				n.pressed.Store(result.Request)
+				r.send(n.complete(result))
+			}
+		})
+		return b
+	}
 }
 
-// close disables the buttons, and waits for the response to an earlier press. b may be nil.
-func (b *buttons) close() {
-	if b != nil {
-		b.cancel()
-		b.listening.Wait()
+// awaitPress subscribes until a button is pressed, and returns its request. ok is false once ctx is done.
+func (b *buttons) awaitPress(ctx context.Context, r *receiver) (pressed command.Request, ok bool) {
+	select {
+	case <-b.arrived:
+	case <-ctx.Done():
 	}
+	for logged := false; ctx.Err() == nil; {
+		pressed, err := b.listen(ctx, &r.endpoint)
+		if pressed != nil {
+			return *pressed, true
+		}
+		pause := resubscribeAfter
+		if status, ok := errors.AsType[*statusError](err); ok && status.limits() {
+			pause = max(quotaPause, status.retryAfter)
+		}
+		if err != nil && ctx.Err() == nil && !logged {
+			logged = true
+			logging.Warn(r.log, "the buttons need access to the topics "+replyPrefix+"*", "why", err.Error())
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(pause):
+		}
+	}
+	return pressed, false
 }
 
 // replyURL returns the reply topic on the server of the owner's topic. It has no credentials, because
@@ -90,8 +110,8 @@ func (b *buttons) actions(topic *url.URL) string {
 }
 
 // listen subscribes once, and returns the request of the first button that was pressed, even before
-// the subscription. ok is false if the subscription ends without one.
-func (b *buttons) listen(ctx context.Context, e *endpoint) (pressed command.Request, ok bool) {
+// the subscription. It returns nil if the subscription ends without one.
+func (b *buttons) listen(ctx context.Context, e *endpoint) (*command.Request, error) {
 	subscription, cancel := context.WithCancel(ctx)
 	defer cancel()
 	silence := time.AfterFunc(longestSilence, cancel)
@@ -102,20 +122,19 @@ func (b *buttons) listen(ctx context.Context, e *endpoint) (pressed command.Requ
 		r.URL.RawQuery = url.Values{"since": {"all"}, "auth": r.URL.Query()["auth"]}.Encode()
 	})
 	if err != nil {
-		e.note(ctx, fmt.Errorf("the buttons need access to the topics %s*: %w", replyPrefix, err))
-		return pressed, false
+		return nil, err
 	}
 	defer stream.Close()
 	for lines := bufio.NewScanner(stream); lines.Scan(); {
 		silence.Reset(longestSilence)
 		switch {
 		case subtle.ConstantTimeCompare(lines.Bytes(), []byte(b.approve)) == 1:
-			return command.Request{Approve: b.request, By: "ntfy"}, true
+			return &command.Request{Approve: b.request, By: "ntfy"}, nil
 		case subtle.ConstantTimeCompare(lines.Bytes(), []byte(b.deny)) == 1:
-			return command.Request{Deny: b.request, By: "ntfy"}, true
+			return &command.Request{Deny: b.request, By: "ntfy"}, nil
 		}
 	}
-	return pressed, false
+	return nil, nil //nolint:nilnil // Nobody has pressed a button.
 }
 
 // answer sends the approval or denial of a pressed button to the agent, and returns a notification

@@ -77,7 +77,7 @@ func TestOnlyTheFirstPressOfAButtonCounts(t *testing.T) {
 			}
 			synctest.Test(t, func(t *testing.T) {
 				server := &ntfy{}
-				n := New(t.Context(), conf, logr.Discard())
+				n := New(t.Context(), conf, &Shared{}, logr.Discard())
 				n.receivers[0].client.Transport = server
 				request := &core.BuyRequest{ID: "a1", Expires: 600_000}
 				n.post(n.describeRequest(asking(request, "court”\nruling"), 0))
@@ -127,7 +127,7 @@ func TestButtonOfAWithdrawnRequestAnnouncesTheOpenOne(t *testing.T) {
 	boot := &core.Boot{Params: core.Params{Approval: core.ApprovalParams{TimeoutMS: 600_000}}}
 	synctest.Test(t, func(t *testing.T) {
 		server := &ntfy{}
-		n := New(t.Context(), conf, logr.Discard())
+		n := New(t.Context(), conf, &Shared{}, logr.Discard())
 		n.receivers[0].client.Transport = server
 		see := func(id string) {
 			request := &core.BuyRequest{ID: id, Expires: 600_000}

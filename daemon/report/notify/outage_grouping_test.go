@@ -62,7 +62,7 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 		},
 		"long candles": {
 			[]fault{{"b", "StopUnconfirmed", 0, 900}, {"b", "StalePrices", 300, 900}, {"a", "LateCandle", 600, 910}},
-			[]string{"20 b problem StopUnconfirmed", "910 b resolved StopUnconfirmed"},
+			[]string{"40 b problem StopUnconfirmed", "910 b resolved StopUnconfirmed"},
 		},
 		"between daily ticks": {
 			[]fault{{"ab", "ProbedStalePrices", 0, 200}, {"a", "StalePrices", 100, 200},
@@ -88,11 +88,11 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 			[]fault{{"ab", "VenueUnreachable", 0, 999}, {"b", "Quarantined", 50, 999}, {"b", "DiskLow", 100, 999},
 				{"ab", "StopUnconfirmed", 200, 999}, {"b", "ExitPending", 300, 999}},
 			[]string{"30 a problem VenueUnreachable", "50 b problem Quarantined", "130 b problem DiskLow",
-				"220 a problem StopUnconfirmed", "330 b problem ExitPending"},
+				"240 a problem StopUnconfirmed", "330 b problem ExitPending"},
 		},
 		"no all-clear during an exit": {
 			[]fault{{"ab", "StopUnconfirmed", 0, 100}, {"a", "ExitPending", 100, 120}},
-			[]string{"20 a problem StopUnconfirmed", "120 a resolved StopUnconfirmed"},
+			[]string{"40 a problem StopUnconfirmed", "120 a resolved StopUnconfirmed"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -100,7 +100,7 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 			agents[2].receivers[0].File = "other"
 			for i, r := range agents {
 				r.about.Agent = "abc"[i : i+1]
-				r.Share(nil, agents[0].outages)
+				r.shared = agents[0].shared
 			}
 			var got []string
 			for second := int64(0); second < 999; second += 5 {
@@ -114,8 +114,7 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 					r.show(codes, time.Unix(second, 0))
 				}
 				for _, r := range agents {
-					for queue := r.receivers[0].queue; len(queue) > 0; {
-						m := <-queue
+					for _, m := range r.take() {
 						got = append(got, fmt.Sprintf("%d %s %s %s", second, m.Agent, m.Event, m.Reason))
 					}
 				}
@@ -129,14 +128,13 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 
 func TestOutageOutlivesTheAgentThatAnnouncedIt(t *testing.T) {
 	first := newRecorder(t)
-	first.cancel = func() {}
 	second := newRecorder(t)
-	second.Share(nil, first.outages)
-	for _, at := range []int64{0, 30} {
+	second.shared = first.shared
+	for _, at := range []int64{0, 40} {
 		first.show([]string{"StopUnconfirmed"}, time.Unix(at, 0))
 		second.show([]string{"StalePrices"}, time.Unix(at, 0))
 	}
-	first.Close()
+	first.shared.leave(first.Notifier)
 	second.show(nil, time.Unix(60, 0))
 	second.expect("An earlier problem is over. " +
 		"It was “The position may have no stop order, because the exchange does not confirm that the " +

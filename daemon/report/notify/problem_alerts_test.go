@@ -69,8 +69,7 @@ func TestNoFaultGetsAnAllClearOrHidesWhileItLasts(t *testing.T) {
 		var got []string
 		for second := 0; second < 120*len(c.reports); second += 5 {
 			r.announceProblems(&c.reports[second/120], time.Unix(int64(second), 0))
-			for queue := r.receivers[0].queue; len(queue) > 0; {
-				m := <-queue
+			for _, m := range r.take() {
 				got = append(got, string(m.Event)+" "+m.Reason)
 			}
 		}

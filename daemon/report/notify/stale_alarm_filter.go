@@ -3,29 +3,42 @@ package notify
 import (
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // alarm ties the warnings about one problem to their all-clear. If the problem ends before a
 // destination has accepted any warning, that destination gets neither. Otherwise an outage of the
-// network would end with a burst of warnings that are no longer true. It is safe for concurrent use.
+// network would end with a burst of warnings that are no longer true. A request for approval and a halt
+// have an alarm too. It is safe for concurrent use.
 type alarm struct {
 	over atomic.Bool
 	// warned has a key for each destination that has accepted a warning.
 	warned sync.Map
 }
 
-// destination identifies where the endpoint's notifications arrive. Several agents may share it.
-func (e *endpoint) destination() string { return string(e.Format) + e.Key() }
-
-// isStale reports whether n is a warning whose problem is over, or an all-clear whose warning has
-// not arrived at the endpoint.
+// isStale reports whether n is a warning or a request for approval that is over, or an all-clear whose warning
+// has not arrived at the endpoint.
 func (e *endpoint) isStale(n Notification) bool {
-	if n.alarm == nil {
+	switch n.Event {
+	case Approval:
+		return time.Now().After(n.expires) || n.alarm.isOver()
+	case Problem:
+		return n.alarm.isOver()
+	case Resolved:
+		_, warned := n.alarm.warned.Load(e.destination())
+		return !warned
+	default:
 		return false
 	}
-	if n.Event == Problem {
-		return n.alarm.over.Load()
+}
+
+// isOver reports whether the alarm has ended. A nil alarm never ends.
+func (a *alarm) isOver() bool { return a != nil && a.over.Load() }
+
+// arrived reports whether any destination has accepted a notification with the alarm.
+func (a *alarm) arrived() (found bool) {
+	for range a.warned.Range {
+		found = true
 	}
-	_, warned := n.alarm.warned.Load(e.destination())
-	return !warned
+	return found
 }

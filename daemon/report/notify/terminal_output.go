@@ -35,8 +35,8 @@ type narrator struct {
 
 // NewNarrating is New for a daemon on a terminal. It also logs each notification, even without
 // receivers. Writing to log must never wait.
-func NewNarrating(ctx context.Context, c *config.Config, log logr.Logger) *Notifier {
-	n := NewActive(ctx, c, log)
+func NewNarrating(ctx context.Context, c *config.Config, shared *Shared, log logr.Logger) *Notifier {
+	n := NewActive(ctx, c, shared, log)
 	n.narrator = &narrator{log: log, units: n.units}
 	return n
 }

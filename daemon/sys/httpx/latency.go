@@ -14,6 +14,8 @@ type Latency struct {
 	// less than a second. A server error is no response, because a gateway may send it for a dead server.
 	// A new connection's handshake has a timeout of its own, so it counts as another response.
 	Response time.Duration
+	// Rare is true if such responses are under a third of all within ResponseMemory. Every exchange has such spikes.
+	Rare bool
 }
 
 // Latency returns how long the latest requests took.
@@ -22,27 +24,34 @@ func (o *Once) Latency() Latency {
 	log.mu.Lock()
 	defer log.mu.Unlock()
 	l := Latency{Slow: time.Now().Before(log.slowUntil)}
+	var slow, quick int
 	for _, r := range log.responses {
-		if !r.forgotten() {
+		switch {
+		case r.forgotten():
+		case r.took >= slowRequest:
 			l.Response = max(l.Response, r.took)
+			slow++
+		default:
+			quick++
 		}
 	}
+	l.Rare = slow > 0 && quick > 2*slow
 	return l
 }
 
-// latencyLog remembers the slow requests. The zero value is ready, and safe for concurrent use.
+// latencyLog remembers the latest requests. The zero value is ready, and safe for concurrent use.
 type latencyLog struct {
 	mu        sync.Mutex
 	slowUntil time.Time
-	responses []slowResponse
+	responses []timedResponse
 }
 
-type slowResponse struct {
+type timedResponse struct {
 	arrived time.Time
 	took    time.Duration
 }
 
-func (r slowResponse) forgotten() bool { return time.Since(r.arrived) >= ResponseMemory }
+func (r timedResponse) forgotten() bool { return time.Since(r.arrived) >= ResponseMemory }
 
 // noteWait notes that a caller has waited from begun until now.
 func (l *latencyLog) noteWait(begun time.Time) {
@@ -57,7 +66,5 @@ func (l *latencyLog) noteWait(begun time.Time) {
 func (l *latencyLog) noteResponse(took time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if took >= slowRequest {
-		l.responses = append(slices.DeleteFunc(l.responses, slowResponse.forgotten), slowResponse{time.Now(), took})
-	}
+	l.responses = append(slices.DeleteFunc(l.responses, timedResponse.forgotten), timedResponse{time.Now(), took})
 }

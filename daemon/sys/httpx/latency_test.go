@@ -21,8 +21,8 @@ func TestLatencyCountsResponsesThatNobodyWaitedFor(t *testing.T) {
 	}{
 		"quick":                     {899 * ms, time.Minute, result{true, 1, Latency{}}},
 		"slow with the handshake":   {900 * ms, time.Minute, result{true, 1, Latency{Slow: true}}},
-		"slow":                      {1000 * ms, time.Minute, result{true, 1, Latency{true, 1000 * ms}}},
-		"given up":                  {10_000 * ms, 1000 * ms, result{true, 1, Latency{true, 10 * time.Second}}},
+		"slow":                      {1000 * ms, time.Minute, result{true, 1, Latency{Slow: true, Response: 1000 * ms}}},
+		"given up":                  {10_000 * ms, 1000 * ms, result{true, 1, Latency{Slow: true, Response: 10 * time.Second}}},
 		"given up early":            {9900 * ms, 999 * ms, result{true, 1, Latency{}}},
 		"given up while connecting": {0, 50 * ms, result{}},
 		"given up before":           {0, 0, result{}},
@@ -50,5 +50,18 @@ func TestLatencyCountsResponsesThatNobodyWaitedFor(t *testing.T) {
 				t.Errorf("%s: want no latency a minute later, got %+v", name, got)
 			}
 		})
+	}
+}
+
+func TestSlowResponsesAreRareWhileTheyAreUnderAThird(t *testing.T) {
+	o := NewOnce(100)
+	for i, step := range []struct {
+		took time.Duration
+		rare bool
+	}{{0, false}, {time.Second, false}, {0, false}, {0, true}, {3 * time.Second, false}} {
+		o.latency.noteResponse(step.took)
+		if got := o.Latency(); got.Rare != step.rare {
+			t.Errorf("after response %d: want rare=%t, got %+v", i, step.rare, got)
+		}
 	}
 }

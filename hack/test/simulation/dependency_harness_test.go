@@ -25,6 +25,8 @@ const candlesHost = "api.exchange.coinbase.com"
 
 // dependencyRun is the world of one dependencyCase.
 type dependencyRun struct {
+	// pages is the metric taud_cannot_sell at pageTime.
+	pages bool
 	*world
 	plan     dependencyCase
 	ports    *twin

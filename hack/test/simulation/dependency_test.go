@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
@@ -23,6 +25,8 @@ import (
 const (
 	// noticeTime is how long a fault, or its repair, may take to show.
 	noticeTime = 3 * time.Minute
+	// pageTime leaves two minutes for an alert's rule, and half a minute for Prometheus.
+	pageTime = 150 * time.Second
 	// restartTime is how long a restart may keep an agent from being Ready.
 	restartTime = 20 * time.Second
 )
@@ -252,7 +256,7 @@ func (r *dependencyRun) breakAndRepair() error {
 		} else {
 			r.advance(reconcileInterval)
 		}
-		if err := cmp.Or(cut, r.judgeAt(at)); err != nil {
+		if err := cmp.Or(cut, r.judgeAt(at), r.judgePage(at)); err != nil {
 			return fmt.Errorf("%v after the fault began: %w", at, err)
 		}
 		if at == faultChanges && c.fault.then != nil {
@@ -277,6 +281,26 @@ func (r *dependencyRun) breakAndRepair() error {
 	holds := c.holds() && !c.hitsStop() && (r.holding() || !c.fault.halts)
 	if err := cmp.Or(r.expectGreen(holds), r.judgeOwnerAfterRepair()); err != nil {
 		return fmt.Errorf("%v after the repair: %w", noticeTime, err)
+	}
+	return nil
+}
+
+// judgePage expects a holder whose problem endangers the position to have exported taud_cannot_sell by
+// pageTime. The rule TauDaemonNoExitPossible then fires within five minutes.
+func (r *dependencyRun) judgePage(at time.Duration) error {
+	if at == pageTime {
+		metrics := r.callDaemon(http.MethodGet, pageAddress+"/metrics", "")
+		r.pages = bytes.Contains(metrics, []byte("\ntaud_cannot_sell 1\n"))
+	}
+	if at != noticeTime || !r.holding() || r.plan.fault.then != nil {
+		return nil
+	}
+	_, codes := r.screens()
+	for _, code := range codes {
+		tolerated := code == "VenueSlow" || code == "StalePrices"
+		if fault.Of(code).Consequence.Endangers && !tolerated && !r.pages {
+			return fmt.Errorf("expected a page for %s after %v, found none", code, pageTime)
+		}
 	}
 	return nil
 }

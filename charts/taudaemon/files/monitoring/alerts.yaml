@@ -32,12 +32,12 @@ spec:
         description: 'The position is unknown, and no other order is submitted, not even an exit.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonorderunresolved
     - alert: TauDaemonNoExitPossible
-      expr: 'taud_position_base > 0 and on (namespace, pod) (taud_halted == 1 or on (namespace, pod) taud_last_tick_anomaly{code=~"VenueUnreachable|BalanceLow"})'
-      for: 3m
+      expr: 'taud_position_base > 0 and on (namespace, pod) (taud_halted == 1 or on (namespace, pod) taud_cannot_sell == 1)'
+      for: 2m
       labels: {severity: critical}
       annotations:
         summary: 'The agent {{ $labels.pod }} holds {{ $value }} and cannot sell it'
-        description: 'The daemon is halted, the venue is unreachable, or the account holds less than the position.'
+        description: 'The daemon is halted, or has a problem that prevents a sale. kubectl tau status names the cause.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonnoexitpossible
     - alert: TauDaemonMaxLossExceeded
       expr: 'taud_loss_quote > taud_loss_limit_quote'

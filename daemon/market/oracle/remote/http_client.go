@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
@@ -63,7 +62,7 @@ func Limited(r *http.Response, body []byte) *Failure {
 	if name == "" {
 		return nil
 	}
-	wait, asked := retryAfter(r.Header)
+	wait, asked := ratelimit.RetryAfter(r.Header)
 	if !asked {
 		wait = DefaultWait
 	}
@@ -139,30 +138,12 @@ func StatusFailure(r *http.Response) *Failure {
 	}
 	f := &Failure{Code: StatusCode(r.StatusCode), Detail: "the reply was HTTP " + statusText(r.StatusCode),
 		Passing: r.StatusCode >= http.StatusInternalServerError}
-	if wait, asked := retryAfter(r.Header); asked {
+	if wait, asked := ratelimit.RetryAfter(r.Header); asked {
 		f.Code = RateLimit
 		f.Passing = false
 		f.After = min(max(wait, 0), LongestWait)
 	}
 	return f
-}
-
-// retryAfter reads the header Retry-After: seconds, or a date, which counts from the server's own
-// Date.
-func retryAfter(h http.Header) (wait time.Duration, ok bool) {
-	text := strings.TrimSpace(h.Get("Retry-After"))
-	if seconds, err := strconv.ParseUint(text, 10, 31); err == nil {
-		return time.Duration(seconds) * time.Second, true
-	}
-	until, err := http.ParseTime(text)
-	if err != nil {
-		return 0, false
-	}
-	now, err := http.ParseTime(h.Get("Date"))
-	if err != nil {
-		return DefaultWait, true
-	}
-	return until.Sub(now), true
 }
 
 // Worded converts an HTTP client's error to a failure that does not contain the URL.

@@ -63,7 +63,7 @@ var causes = map[string][]string{
 	"TauDaemonHalted":      {`taud_halted{` + agent + `,reason="LedgerDamaged"} 1x60`},
 	"TauDaemonExitPending": {`taud_exit_pending{` + agent + `} 1x60`},
 	"TauDaemonNoExitPossible": {`taud_position_base{` + agent + `} 1x60`,
-		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} 1x60`},
+		`taud_cannot_sell{` + agent + `} 1x60`},
 	"TauDaemonMaxLossExceeded":  losing("30.01", "0"),
 	"TauDaemonLossLimitReached": losing("20", "1"),
 	"TauDaemonHighTurnover":     trading("400"),
@@ -183,7 +183,7 @@ var cases = []struct {
 		[]string{`taudaemon_report_timestamp_seconds{` + operator + `} 0 stale _x18 0 0 1320+60x38`}},
 	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{
 		`taud_position_base{` + agent + `} 1x60`,
-		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} _ 1 stale`,
+		`taud_cannot_sell{` + agent + `} _ 1 stale`,
 	}},
 	{"three of four long ticks have an anomaly", "TauDaemonAnomalies", true,
 		append([]string{`taud_unhealthy_ticks_total{` + agent + `} 0x1 1x14 1x14 2x14 3x14`}, slowly...)},
