@@ -27,8 +27,8 @@ func (h *Held) release(ctx context.Context, last *v1alpha1.Report) error {
 	if err := h.Err(); errors.Is(err, ErrLost) {
 		return err
 	}
-	for {
-		err := h.markReleased(ctx, last)
+	for mayBeReleased := false; ; {
+		err := h.markReleased(ctx, last, &mayBeReleased)
 		if err == nil || errors.Is(err, ErrLost) {
 			return err
 		}
@@ -41,8 +41,8 @@ func (h *Held) release(ctx context.Context, last *v1alpha1.Report) error {
 }
 
 // markReleased writes the release mark and the final report. It rereads the Lease first, because a
-// write that timed out may still have been applied.
-func (h *Held) markReleased(ctx context.Context, last *v1alpha1.Report) error {
+// write that timed out may still have been applied. It sets mayBeReleased when it tries a write.
+func (h *Held) markReleased(ctx context.Context, last *v1alpha1.Report, mayBeReleased *bool) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout(h.o.Duration))
 	defer cancel()
 	l, err := h.o.API.Get(ctx)
@@ -52,8 +52,10 @@ func (h *Held) markReleased(ctx context.Context, last *v1alpha1.Report) error {
 	if err != nil {
 		return err
 	}
-	if ptr.Deref(l.Spec.HolderIdentity, "") == "" && released(l) && epochOf(l) == h.me.epoch {
-		return nil // an earlier attempt succeeded, but its response was lost
+	// An earlier attempt may have succeeded although its response was lost, and a successor may already act. A
+	// second mark would erase its claim, and let a third daemon begin at once.
+	if *mayBeReleased && ptr.Deref(l.Spec.HolderIdentity, "") != h.me.holder() {
+		return nil
 	}
 	switch d := classify(l, &h.me, 0, 0); {
 	case d.outcome == leaseOrphaned:
@@ -66,6 +68,7 @@ func (h *Held) markReleased(ctx context.Context, last *v1alpha1.Report) error {
 	h.latest = l
 	l = h.renewal(last, provenFrom(l))
 	h.me.markReleased(l, time.Now())
+	*mayBeReleased = true
 	_, err = h.o.API.Update(ctx, l)
 	return err
 }
