@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"strconv"
 	"strings"
 	"time"
 
@@ -19,7 +20,7 @@ type Load struct {
 }
 
 // Loads returns the load on each exchange, by its name in lower case, and on each polled entry of
-// oracle.sources, as "the source NAME".
+// oracle.sources, as `the source "NAME"`.
 func Loads(c *config.Config) map[string]Load {
 	loads := map[string]Load{}
 	add := func(exchange string, streaming, polling float64) {
@@ -34,7 +35,7 @@ func Loads(c *config.Config) map[string]Load {
 	for _, s := range c.Resource.Spec.Oracle.Sources {
 		streams := s.Pyth != nil && s.Pyth.Updates == v1alpha1.PythStream
 		if !streams && s.Simulated == nil && s.Replay == nil {
-			add("the source "+s.Name, readings, readings)
+			add("the source "+strconv.Quote(s.Name), readings, readings)
 		}
 	}
 	if candles := c.Strategy.Candles; candles != nil {

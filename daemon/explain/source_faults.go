@@ -59,17 +59,20 @@ func (u Units) SourceFaults(l *guard.FreshnessLimits, quotes []guard.Quote, nowM
 	return all
 }
 
-// SourceError returns the error of a price source without a leading code that its text only repeats.
+// SourceError returns the error of a price source as a clause, without its code.
 func SourceError(text string) string {
-	code, detail := guard.SplitError(text)
-	selfExplaining := []string{"status", "connect", guard.ErrUnauthorized, guard.ErrForbidden, guard.ErrRestricted}
-	switch {
-	case code == "deadline":
+	switch code, detail := guard.SplitError(text); code {
+	case "deadline":
 		return cmp.Or(detail, "no response in time")
-	case detail != "" && slices.Contains(selfExplaining, code):
-		return detail
+	case guard.ErrRestricted: // Its detail has advice for an exchange.
+		return "the reply was HTTP 451"
+	case "ratelimit":
+		return "it gets too many requests, " + detail
+	case "price", "time", "volume", "confidence":
+		return "its " + code + " is unusable, " + detail
+	default:
+		return cmp.Or(detail, code)
 	}
-	return text
 }
 
 // Of returns the fault of the source with that name, or nil.

@@ -33,7 +33,7 @@ func TestSourceFaultsNameEachSource(t *testing.T) {
 		},
 		{
 			quotes:   []guard.Quote{fails("a", "deadline"), fails("b", "json: found <html>"), fails("c", "deadline")},
-			want:     "sources a and c failed: no response in time; source b failed: json, found <html>",
+			want:     "sources a and c failed: no response in time; source b failed: found <html>",
 			unquoted: "sources a, b and c failed",
 		},
 		{

@@ -107,6 +107,10 @@ func (p *prices) probe(ctx context.Context) {
 // noteReading remembers the quotes that were requested at the Unix time ms. fresh and confirmed are as for
 // core.Params.IsOutage.
 func (p *prices) noteReading(quotes []guard.Quote, ms int64, fresh, confirmed bool) {
+	if !confirmed && !p.state.Holds() { // Core looks for a confirmed price only for a position.
+		forExits, _ := guard.Freshness(p.params.Freshness.ForExits(), quotes, ms) // An overflow is no quorum.
+		confirmed = forExits.OK
+	}
 	p.readAt = p.Clock.Boot()
 	p.latest = SourceReading{MS: ms, Quotes: quotes, NoQuorum: !fresh, Outage: p.params.IsOutage(fresh, confirmed)}
 }

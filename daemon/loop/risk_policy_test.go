@@ -1,6 +1,7 @@
 package loop_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -426,6 +427,11 @@ type realMarket struct {
 
 func (m realMarket) Bid(context.Context, fixed.Value) (fixed.Value, error) { return m.bid, nil }
 
+// SetPrice ignores the sources once the market has a bid of its own.
+func (m realMarket) SetPrice(bid, ask fixed.Value) {
+	m.Market.SetPrice(cmp.Or(m.bid, bid), max(m.bid, ask))
+}
+
 // The agent buys at 100, and its sources then quote 99. A sell at that price would never fill in a
 // market at 50, and would be booked far too low in one at 200.
 func TestSellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
@@ -452,6 +458,7 @@ func TestSellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
 					d.Price = agenttest.At("99")
 					d.Tick(1)
 					market.bid = fixed.MustParse(c.bid)
+					market.SetPrice(0, 0)
 					d.stored.Generation = 2
 					d.stored.Spec.Limits.Exchanges = c.allowed
 					d.setSwitch("Flatten")

@@ -86,9 +86,10 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 		"a mild problem leaves the stop": {
 			v1alpha1.Report{Problems: problems{secret}, Position: held},
 			[]string{
-				"You may miss notifications, because the agent can't reach a receiver or the heartbeat's URL. " +
+				"You may miss notifications, because the agent's requests to a receiver or to the heartbeat's " +
+					"URL fail. " +
 					"The position is still sold if the price falls to 97 USD.",
-				"Check spec.notifications and its Secrets",
+				"Wait if a quota is used up, and otherwise check spec.notifications and its Secrets",
 			},
 		},
 	} {

@@ -20,6 +20,7 @@ func DecodeTick(rec *ledger.Record) (*core.Tick, error) {
 	case t.Facts == nil:
 		return nil, &DivergedError{rec.Seq, "facts", "the tick's facts", "none"}
 	}
+	t.Obs.MS = rec.UnixMilli // Only the record's header has the time.
 	return &t, nil
 }
 

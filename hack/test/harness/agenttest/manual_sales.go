@@ -33,6 +33,7 @@ func (m *OwnersMarket) SellManually(qty, price string) {
 	m.Cancel(ctx, m.Sent[len(m.Sent)-1])
 	fill := core.Fill{Qty: fixed.MustParse(qty), Price: fixed.MustParse(price)}
 	id := fmt.Sprint("owner-", len(m.sales))
+	m.SetPrice(fill.Price, fill.Price)
 	m.Venue.Do(ctx, venue.Order{
 		ID:     id,
 		Action: core.Action{Side: core.Sell, Qty: fill.Qty, Limit: fill.Price, Reference: fill.Price},
