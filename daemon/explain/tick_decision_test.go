@@ -113,9 +113,9 @@ func TestSourceExplainsWhyAPriceIsExcluded(t *testing.T) {
 	const now = 1_700_000_000_000
 	limits := guard.FreshnessLimits{MaxAgeMS: []int64{1500}, MaxSkewMS: 2000}
 	for want, q := range map[string]guard.Quote{
-		"":                         {Price: 1, Published: now - 1500},
-		`HTTP 500: {"error":true}`: {Err: `HTTP 500: {"error":true}`},
-		"no price":                 {Published: now},
+		"":                       {Price: 1, Published: now - 1500},
+		"the reply was HTTP 500": {Err: "status: the reply was HTTP 500"},
+		"no price":               {Published: now},
 
 		"its price is 1.501 s old, and the limit is 1.5 s": {Price: 1, Published: now - 1501},
 		"its price is dated 1.501 s ahead of our clock, and the limit is 1.5 s": {

@@ -241,11 +241,12 @@ func TestFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 			"its price is dated 60 s ahead of our clock"},
 		"its price is an outlier": {func(f *feedState, _ int64) { f.price = "150" }, "oracle.toleranceBps allows"},
 		"its price is none": {func(f *feedState, _ int64) { f.price = "-1" },
-			"price: expected above 0, found -1"},
+			"its price is unusable, expected above 0, found -1"},
 		"its clock is another": {func(f *feedState, _ int64) { f.aheadMS = -60_000 }, "its clock is "},
 		"its publish time is frozen": {func(f *feedState, nowMS int64) { f.frozenMS = nowMS - 60_000 },
 			"its price is "},
-		"it asks to be asked less often": {func(f *feedState, _ int64) { f.status = 429 }, "ratelimit: "},
+		"it asks to be asked less often": {func(f *feedState, _ int64) { f.status = 429 },
+			"it gets too many requests"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, state := oracleAgent(t, "minQuorum: 2, maxSkew: 2s, maxMoveBps: 500")
