@@ -72,6 +72,7 @@ func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (web
 	if d.Setup != nil {
 		shown.Name = d.Config.Name + ", " + string(d.Config.Mode)
 		shown.LedgerDir = d.Config.Paths.LedgerDir
+		shown.RecordsPerTick = d.Config.Tick.RecordsPerTick()
 		shown.StateDir = d.Config.Paths.StateDir
 		shown.Token = d.token
 		server.Handle("GET /unread-responses", transcript.UnreadHandler(d.Config.Paths.StateDir))

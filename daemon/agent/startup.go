@@ -349,6 +349,7 @@ func (d *daemon) bootRecord(active settings) core.Boot {
 		Prices:  string(pricesOf(c)),
 		Market:  c.Venue.Market(),
 		Symbol:  c.Venue.Symbol(),
+		Oracle:  c.Oracle.Record(),
 		Specs:   active.specs,
 	}
 	boot.Restored = d.restoring()
@@ -377,7 +378,7 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 		return nil, err
 	}
 	boot := d.bootRecord(active)
-	bars, err := replay.ReadBars(c.Paths.LedgerDir, d.ledger.Head().Size, &c.Strategy)
+	bars, err := replay.ReadBars(c.Paths.LedgerDir, d.ledger.Head().Size, c)
 	if err != nil {
 		return nil, &loop.HaltError{Reason: ledgerReason(err), Err: err}
 	}

@@ -3,6 +3,7 @@ package config
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
@@ -63,6 +65,36 @@ func (s Source) Kind() string {
 		return "replay"
 	}
 	return "simulated"
+}
+
+// Record returns the sources as a boot record names them. It leaves out all of a URL but its host, because
+// a path or a query may hold a key.
+func (o *Oracle) Record() core.Oracle {
+	record := core.Oracle{Digest: o.Digest}
+	for _, s := range o.Sources {
+		named := core.PriceSource{Name: s.Name, Kind: s.Kind()}
+		var address string
+		switch {
+		case s.HTTP != nil:
+			address = s.HTTP.URL
+		case s.Pyth != nil:
+			address, named.Feed = s.Pyth.URL, s.Pyth.Feed
+		case s.Chainlink != nil:
+			address, named.Feed = s.Chainlink.RPCURL, s.Chainlink.Feed
+		case s.UniswapV2 != nil:
+			address, named.Feed = s.UniswapV2.RPCURL, s.UniswapV2.Pair
+		case s.Replay != nil:
+			named.Feed = s.Replay.Series
+		}
+		if s.Stream != nil {
+			named.Kind = "exchange"
+		}
+		if parsed, err := url.Parse(address); err == nil {
+			named.Host = parsed.Host
+		}
+		record.Sources = append(record.Sources, named)
+	}
+	return record
 }
 
 // HTTPSource polls a JSON document at every tick. It has either Price, or Bid and Ask. Time and

@@ -58,6 +58,8 @@ type Boot struct {
 	// Sources is the digest of the price sources that were last accepted for this market, or "" if
 	// they advance only with ticks. See watch/edited_price_sources.go.
 	Sources string `json:"sources,omitempty"`
+	// Oracle describes the price sources of this boot, for auditors. A backtest has none.
+	Oracle Oracle `json:"oracle,omitzero"`
 	// Config is the digest of the configuration file. Params is the part that affects decisions.
 	Config string `json:"config"`
 	Params Params `json:"params"`
@@ -80,6 +82,23 @@ type Boot struct {
 	Restored bool   `json:"restored,omitempty"`
 	// EndsWait is why this boot ends the long that waits, or "": see entry_pending_long.go.
 	EndsWait reason.Code `json:"ends_wait,omitempty"`
+}
+
+// Oracle is the list of price sources in a manifest. Digest changes with every edit of that list.
+type Oracle struct {
+	Digest  string        `json:"digest"`
+	Sources []PriceSource `json:"sources"`
+}
+
+// PriceSource names a price source without its secrets.
+type PriceSource struct {
+	Name string `json:"name"`
+	// Kind is exchange for an entry of oracle.exchanges, and otherwise the source's field, such as http.
+	Kind string `json:"kind"`
+	// Host is the host of its URL. It is empty if there is no URL, or if a Secret holds all of it.
+	Host string `json:"host,omitempty"`
+	// Feed is the ID of a feed, the address of a pool, or the name of a recorded series.
+	Feed string `json:"feed,omitempty"`
 }
 
 // Spec is one spec that a boot runs: its file name, the digest of its bytes ("sha256:" and hex),

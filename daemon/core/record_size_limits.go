@@ -188,6 +188,9 @@ func (b *Boot) Clip() {
 		*text = clipJSON(*text, maxShortText)
 	}
 	b.Baseline.MarketStatus = clipJSON(b.Baseline.MarketStatus, maxStatusText)
+	for i := range b.Oracle.Sources {
+		b.Oracle.Sources[i].Host = clipJSON(b.Oracle.Sources[i].Host, maxShortText)
+	}
 }
 
 // Clip makes the outcome fit a ledger record, by limiting its texts and the number of its fills.

@@ -71,6 +71,28 @@ func TestFirstQuestionHasTheBarsFromBeforeTheRestart(t *testing.T) {
 	}
 }
 
+func TestRecordedStopChecksDoNotShortenTheHistoryAfterARestart(t *testing.T) {
+	r := agenttest.New(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}, history: 10}",
+		"tick: {interval: 1h}", "risk: {stopLossBps: 300, stopCheckInterval: 30s}")
+	r.Strategy = &alwaysLong{}
+	r.Start()
+	r.Until("a position", 10, r.Holding)
+	r.Crash()
+	after := &keeper{}
+	r.Strategy = after
+	r.Start()
+	for range 12 {
+		r.Tick(1)
+		r.Idle(time.Hour)
+	}
+	after.asked = nil
+	r.Restart()
+	r.Tick(1)
+	if got := len(after.asked[0].History); got != 10 || len(r.Records()) < 200 {
+		t.Errorf("want 10 bars from at least 200 records, got %d from %d", got, len(r.Records()))
+	}
+}
+
 // The loop reuses a tick's memory, while a request for /statusz may still be encoding it.
 func TestPublishedTickIsNotOverwrittenByTheNext(t *testing.T) {
 	r := agenttest.New(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")

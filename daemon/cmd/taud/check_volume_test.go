@@ -16,7 +16,7 @@ func TestCheckEstimatesWhenTheVolumeIsFull(t *testing.T) {
 	}{
 		"fast ticks": {
 			spec: fast,
-			want: "ledger          grows by about 54 MiB a day, estimated at 165 bytes a tick; " +
+			want: "ledger          grows by about 54 MiB a day, estimated at 165 bytes a record; " +
 				"unless you set ledger.retention, it fills a volume of 10Gi in about 190 days\n",
 		},
 		"slow ticks": {spec: "tick: {interval: 1m}", want: "in more than 100 years\n"},

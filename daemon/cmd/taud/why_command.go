@@ -208,13 +208,15 @@ func explainSteps(units explain.Units, dir string, from uint64) (lines []whyLine
 func explainRecord(units explain.Units, rec *ledger.Record) (whyLine, error) {
 	if rec.Kind == ledger.KindStep {
 		var s core.Step
-		err := json.Unmarshal(rec.Body(), &s)
+		if err := json.Unmarshal(rec.Body(), &s); err != nil || s.Idle() { // as for a core.StopCheck
+			return whyLine{}, err
+		}
 		line := whyLineOf("", units.Step(&s))
 		if s.Cancel != "" && s.Exit != "" {
 			s.Cancel = ""
 			line.uncancelled = units.Step(&s).Superseded().String()
 		}
-		return line, err
+		return line, nil
 	}
 	if rec.Kind != ledger.KindOutcome {
 		return whyLine{}, nil

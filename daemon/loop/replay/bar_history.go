@@ -17,13 +17,14 @@ const maxPastTicks = 100_000
 // ReadBars aggregates the most recent ticks of the ledger in dir into bars, so that a strategy's
 // first request includes history from before the daemon started. records is the ledger's size. It
 // returns nil if no history is configured, or if an exchange supplies it.
-func ReadBars(dir string, records uint64, c *config.Strategy) (*strategy.Bars, error) {
+func ReadBars(dir string, records uint64, cfg *config.Config) (*strategy.Bars, error) {
+	c := &cfg.Strategy
 	if c.History == 0 || c.Candles != nil {
 		return nil, nil
 	}
 	bars := strategy.NewBars(c.Every, c.History)
-	// Read two records for each tick that is needed, which allows for one order outcome a tick.
-	past := 2 * uint64(min((c.History+1)*c.Every, maxPastTicks))
+	// One further record for each tick allows for an order's outcome.
+	past := (cfg.Tick.RecordsPerTick() + 1) * uint64(min((c.History+1)*c.Every, maxPastTicks))
 	from := records - min(records, past)
 	for {
 		err := readTicks(dir, from, bars)

@@ -58,6 +58,8 @@ type Options struct {
 	Others func() []report.Other
 	// LedgerDir is the ledger's folder. It is needed only with Wrap.
 	LedgerDir string
+	// RecordsPerTick is as in config.Tick. The page reads that much further back, past recorded stop checks.
+	RecordsPerTick uint64
 	// Status returns the HTTP server's current status.
 	Status func() report.Status
 	// History also receives the records that the page decodes. New creates one if it is nil.
@@ -191,8 +193,9 @@ func (p *Page) catchUp(ctx context.Context, end uint64) {
 	p.mu.Lock()
 	from := p.next
 	if from == 0 {
-		from = end - min(end, pastTradeRecords)
-		p.detailed = end - min(end, pastRecords)
+		perTick := max(p.RecordsPerTick, 1)
+		from = end - min(end, pastTradeRecords*perTick)
+		p.detailed = end - min(end, pastRecords*perTick)
 	}
 	p.mu.Unlock()
 	for from < end && ctx.Err() == nil {
@@ -247,7 +250,7 @@ func (p *Page) take(r record) {
 		}
 	case ledger.KindStep:
 		var s core.Step
-		if json.Unmarshal(r.body, &s) == nil {
+		if json.Unmarshal(r.body, &s) == nil && !s.Idle() { // A core.StopCheck does nothing.
 			p.step(&s)
 			p.History.Step(r.seq, &s)
 		}

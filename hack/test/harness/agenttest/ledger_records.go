@@ -24,8 +24,10 @@ func (a *Agent) Records() (all []*ledger.Record) {
 // Ticks returns the bodies of the tick records.
 func (a *Agent) Ticks() []core.Tick { return bodies[core.Tick](a, ledger.KindTick) }
 
-// Steps returns the bodies of the step records.
-func (a *Agent) Steps() []core.Step { return bodies[core.Step](a, ledger.KindStep) }
+// Steps returns the bodies of the step records, without the recorded stop checks.
+func (a *Agent) Steps() []core.Step {
+	return slices.DeleteFunc(bodies[core.Step](a, ledger.KindStep), func(s core.Step) bool { return s.Obs == nil })
+}
 
 // Outcomes returns the bodies of the outcome records.
 func (a *Agent) Outcomes() []core.Outcome { return bodies[core.Outcome](a, ledger.KindOutcome) }

@@ -23,13 +23,14 @@ const bytesPerTick = 165
 // ledgerGrowth estimates when the ledger fills its disk. That is the disk of the ledger's folder if
 // the folder exists, and otherwise the volume that the manifest requests.
 func ledgerGrowth(c *config.Config, spec *v1alpha1.LedgerSpec) string {
+	pause := c.Tick.Interval / time.Duration(c.Tick.RecordsPerTick()) // between two records of a holder
 	var disk unix.Statfs_t
 	if unix.Statfs(c.Paths.LedgerDir, &disk) == nil {
 		free := float64(disk.Bavail) * float64(disk.Bsize)
-		return growth(c.Tick.Interval, spec.Retention.Value(), free, "the "+roughBytes(free)+" free on its disk")
+		return growth(pause, spec.Retention.Value(), free, "the "+roughBytes(free)+" free on its disk")
 	}
 	size := spec.Volume.Size
-	return growth(c.Tick.Interval, spec.Retention.Value(), size.AsApproximateFloat64(), "a volume of "+size.String())
+	return growth(pause, spec.Retention.Value(), size.AsApproximateFloat64(), "a volume of "+size.String())
 }
 
 // growth describes how a ledger fills room bytes, which the text place names. A retention of 0
@@ -37,7 +38,7 @@ func ledgerGrowth(c *config.Config, spec *v1alpha1.LedgerSpec) string {
 func growth(interval, retention time.Duration, room float64, place string) string {
 	const day = 24 * time.Hour
 	perDay := bytesPerTick * float64(day) / float64(interval)
-	text := fmt.Sprintf("grows by about %s a day, estimated at %d bytes a tick; ", roughBytes(perDay), bytesPerTick)
+	text := fmt.Sprintf("grows by about %s a day, estimated at %d bytes a record; ", roughBytes(perDay), bytesPerTick)
 	kept := perDay * float64(retention) / float64(day)
 	switch {
 	case retention == 0:
