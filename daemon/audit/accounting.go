@@ -28,8 +28,15 @@ func (a *Auditor) tick(rec *ledger.Record, t *tickRecord) (*books, error) {
 	if held := &a.own.Position; held.Qty.positive() && a.settings.Risk.Stops.TrailingBps > 0 {
 		held.High = higher(held.High, higher(held.Entry, t.Facts.Price))
 	}
-	if t.Obs.Account.Err == "" && !t.Obs.BalanceUnsettled {
-		a.stop.restedMS = rec.UnixMilli
+	if account.Err == "" && !t.Obs.BalanceUnsettled && t.Obs.Reconciling == "" {
+		a.confirmStop(rec)
+	}
+	hasPrice := t.Facts.Fresh.OK || t.Facts.ExitQuorum || account.Bid.positive() || a.settings.market(prices).positive()
+	// While the result of a buy is unknown, the prices protect nothing.
+	a.noteWatch(rec, hasPrice && t.Exit == "" && (t.Position.positive() || t.Act != nil))
+	a.noteOpenLoss(rec, t.Facts.Price)
+	if q := &a.stated.Quarantine; q.RiskHalted && t.Obs.Resume == q.Incident {
+		a.report.DrawdownReleases = append(a.report.DrawdownReleases, momentOf(rec))
 	}
 	a.noteSignals(t, rec.UnixMilli)
 	a.shrinkRemainder(t)
@@ -85,6 +92,17 @@ func (a *Auditor) shrinkRemainder(t *tickRecord) {
 }
 
 func (a *Auditor) step(rec *ledger.Record, s *stepRecord) (*books, error) {
+	if s.Mark.positive() && s.Act == nil && s.Books == nil { // This is a stop check that found nothing to do.
+		a.notePrice(rec, s.Mark, reading{})
+		a.noteOpenLoss(rec, s.Mark)
+		a.noteWatch(rec, s.Mark.above(a.stopPrice()))
+		return nil, nil
+	}
+	a.stopDueTicks = 0
+	a.noteOpenLoss(rec, s.Price)
+	if s.Exit != "" {
+		a.noteWatch(rec, false)
+	}
 	if s.Act != nil && s.Act.Side != sell {
 		return nil, fmt.Errorf("act.side: expected only sells between ticks, found %q", s.Act.Side)
 	}
@@ -125,7 +143,7 @@ func (a *Auditor) command(rec *ledger.Record, c *commandRecord) (*books, error) 
 	switch {
 	case c.Opening != nil:
 		a.noteStatement(rec, OpeningBalances, "")
-		a.report.Trusted = append(a.report.Trusted, rec.Seq)
+		a.report.Trusted = append(a.report.Trusted, momentOf(rec))
 		a.adopt(rec, c.Opening)
 	case c.Adopt != nil:
 		if sale := c.Adopt.ManualSale; sale.Qty.positive() {
@@ -165,8 +183,11 @@ func (a *Auditor) outcome(rec *ledger.Record, out *outcomeRecord) (*books, error
 	if err := out.checkFits(o); err != nil {
 		return nil, err
 	}
-	if o.Trigger.positive() {
-		a.noteStopOutcome(o, out)
+	if o.Trigger.positive() && out.Result == "pending" {
+		o.Stop.State = working
+	}
+	if o.Side == sell {
+		a.noteSellOutcome(rec, o, out)
 	}
 	a.noteCoinsOnHold(o, out)
 	if err := a.bookOutcome(o, out); err != nil {
@@ -181,7 +202,7 @@ func (a *Auditor) outcome(rec *ledger.Record, out *outcomeRecord) (*books, error
 		}
 		a.resolved[o.ID] = o
 	}
-	if out.Result == "pending" || out.Result == "ambiguous" {
+	if !out.isFinal() {
 		return out.Books, nil
 	}
 	if o == a.own.Open {
@@ -195,6 +216,8 @@ func (a *Auditor) outcome(rec *ledger.Record, out *outcomeRecord) (*books, error
 	a.own.Position.Qty = a.own.Position.Qty.add(joins)
 	return out.Books, a.bookPrecision(o.Side)
 }
+
+func (out *outcomeRecord) isFinal() bool { return out.Result != "pending" && out.Result != "ambiguous" }
 
 // checkFits returns an error if an outcome shows a reader something else than the audit books for the order o.
 func (out *outcomeRecord) checkFits(o *order) error {

@@ -24,7 +24,8 @@
 //
 // The audit covers every logic version from [OldestVersion] on. Only the limit of a sell and the terms of
 // a long are not checked in versions that had other rules for them: see logic_versions.go. Its [Report]
-// lists the terms of each period, the result, and what the owner has stated.
+// lists the terms of each period, the result, what the owner has stated, and for how long a position was
+// unwatched: see unwatched_time.go.
 //
 // The audit trusts what the venue and the sources reported, and each tick's price and its verdict
 // on freshness. It also trusts the stated peak equity, RiskPolicy and strategy's stop, which can

@@ -3,11 +3,9 @@ package audit
 import (
 	"cmp"
 	"fmt"
-
-	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// This file checks the exchange stop, and measures for how long a position had none.
+// This file checks the exchange stop.
 
 // An execution step may rightly skip the stop, if the Lease or the account has changed, and then
 // leaves no record. So the audit fails only after this many consecutive ticks at which a stop had
@@ -22,18 +20,6 @@ const (
 	working       = "Working"
 	pendingCancel = "PendingCancel"
 )
-
-// stopWatch is what the audit remembers of the exchange stop. Times are in milliseconds.
-type stopWatch struct {
-	// dueTicks counts the consecutive ticks after which the stop had to be placed or moved.
-	dueTicks int
-	// absent is true if the position had no exchange stop at lastMS, and absentMS is for how long.
-	absent           bool
-	lastMS, absentMS int64
-	// restedMS is the time of the last tick that reached the venue and did not find the stop
-	// missing.
-	restedMS int64
-}
 
 // riskStop returns the highest price at which a stop of the settings or the drawdown limit sells
 // the position, or 0. A position must be held.
@@ -114,13 +100,13 @@ func (a *Auditor) checkStopRests(t *tickRecord) error {
 	o := a.own.Open
 	outdated := o != nil && o.Stop.State == working &&
 		(o.Qty.compare(held) != 0 || !trigger.lessBps(a.settings.StopStepBps).below(o.Trigger))
-	a.stop.dueTicks++
+	a.stopDueTicks++
 	switch {
 	case trigger.isZero(), o != nil && !outdated:
-		a.stop.dueTicks = 0
-	case o == nil && a.stop.dueTicks >= ticksToPlace:
+		a.stopDueTicks = 0
+	case o == nil && a.stopDueTicks >= ticksToPlace:
 		return fmt.Errorf("expected an exchange stop for %s at %s, found none", held, trigger)
-	case outdated && a.stop.dueTicks >= ticksToMove:
+	case outdated && a.stopDueTicks >= ticksToMove:
 		return fmt.Errorf("expected an exchange stop for %s at %s, found one for %s at %s",
 			held, trigger, o.Qty, o.Trigger)
 	}
@@ -138,45 +124,11 @@ func (a *Auditor) noteCancel(id string) {
 	}
 }
 
-// noteStopOutcome notes whether the exchange stop o rests, or was cancelled by someone else.
-func (a *Auditor) noteStopOutcome(o *order, out *outcomeRecord) {
-	if out.External && out.VenueMS > 0 && o.rests() { // the daemon may learn of it much later
-		a.stop.absent = true
-		a.stop.lastMS = max(a.stop.lastMS, out.VenueMS)
-		if out.Result == "not-found" { // the time of its cancel is unknown, and its placing stands in
-			a.stop.lastMS = max(a.stop.lastMS, a.stop.restedMS)
-		}
-	}
-	if out.Result == "pending" {
-		o.Stop.State = working
-	}
-}
-
 // noteCoinsOnHold notes a partial exit that failed because the cancelled stop still held the coins. No stop
 // could be placed then either, and the next offer of that partial exit belongs to the same try.
 func (a *Auditor) noteCoinsOnHold(o *order, out *outcomeRecord) {
 	if o.isPartialExit() && out.Result == "cancelled" && out.Transient {
-		a.stop.dueTicks = 0
+		a.stopDueTicks = 0
 		a.signals.partialExits--
-	}
-}
-
-// timeStop measures the time without an exchange stop, up to a record that has just been booked.
-func (a *Auditor) timeStop(rec *ledger.Record) {
-	w := &a.stop
-	wanted := a.settings.StopStepBps > 0 && a.own.Position.Qty.positive()
-	absent := wanted && !a.own.Open.rests()
-	if w.absent {
-		w.absentMS += max(rec.UnixMilli-w.lastMS, 0)
-	}
-	if longest := a.report.WithoutStop; longest == nil && wanted || longest != nil && w.absentMS > longest.MS {
-		a.report.WithoutStop = &Period{Seq: rec.Seq, MS: w.absentMS}
-	}
-	if w.absent || absent {
-		w.lastMS = rec.UnixMilli
-	}
-	w.absent = absent
-	if !absent {
-		w.absentMS = 0
 	}
 }

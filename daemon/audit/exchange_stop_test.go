@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -70,19 +69,6 @@ func TestMissingExchangeStopFailsTheAuditUnlessATickExcusesIt(t *testing.T) {
 	}
 }
 
-func TestTimeWithoutAStopBeginsAtItsCancel(t *testing.T) {
-	a, m := holder(t, "exchangeStop: true")
-	a.Tick(1)
-	m.SellManually("1", "101")
-	a.Clock.Advance(time.Hour)
-	a.Tick(1)
-	got, err := run(a.Records())
-	a.Must(err)
-	if minutes := got.WithoutStop.MS / 60_000; minutes != 60 {
-		t.Errorf("expected 60 minutes, found %+v", got.WithoutStop)
-	}
-}
-
 func TestWrongManualSaleFailsTheAudit(t *testing.T) {
 	a, m := holder(t, "exchangeStop: true")
 	for range 2 {
@@ -112,20 +98,6 @@ func TestRemainderShrinksOnlyWithTheBalance(t *testing.T) {
 	expectFailure(t, edited(t, records, `"base":"0.2"`, `"base":"0.3"`), "remainder: expected 0.3, found 0.2")
 	expectFailure(t, edited(t, records, `"base":"0.2"`, `"err":"down"`), "remainder: expected 0.5, found 0.2")
 	expectFailure(t, edited(t, records, `"0.2"`, `"0.6"`), "remainder: expected 0.5, found 0.6")
-}
-
-func TestTimeWithoutAStopBeginsAtTheLastTickIfItsCancelIsUndated(t *testing.T) {
-	a, m := holder(t, "exchangeStop: true")
-	a.Clock.Advance(5 * time.Hour)
-	a.Tick(1)
-	m.SellManually("1", "101")
-	a.Clock.Advance(time.Hour)
-	a.Tick(1)
-	got, err := run(edited(t, a.Records(), `"cancelled"(.*)"venue_ms":\d+`, `"not-found"$1"venue_ms":1`))
-	a.Must(err)
-	if minutes := got.WithoutStop.MS / 60_000; minutes != 60 {
-		t.Errorf("expected 60 minutes, found %+v", got.WithoutStop)
-	}
 }
 
 func TestManualSaleThatIsBookedTwiceFailsTheAudit(t *testing.T) {

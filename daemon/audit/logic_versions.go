@@ -23,6 +23,8 @@ const (
 	sellLimitsSince = 23
 	// newestLongSince is when every buy began to obey the newest long.
 	newestLongSince = 24
+	// stopChecksSince is when a holder began to record a price between two ticks that are far apart.
+	stopChecksSince = 25
 )
 
 // useVersion continues with the logic version of a boot record, and reports it if it is suspicious.
@@ -38,7 +40,7 @@ func (a *Auditor) useVersion(boot *ledger.Record, version int) {
 		r.UnreleasedVersions = append(r.UnreleasedVersions, version)
 	}
 	if version < a.version {
-		r.Downgrades = append(r.Downgrades, boot.Seq)
+		r.Downgrades = append(r.Downgrades, momentOf(boot))
 	}
 	if version != a.version {
 		a.signals.entry = signal{} // The versions may disagree on which long counts.

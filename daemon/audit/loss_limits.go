@@ -98,23 +98,23 @@ func (a *Auditor) room() number {
 
 // checkAmounts compares the losses with the loss limits in force at the last buy. Edited limits
 // apply from the next buy.
-func (a *Auditor) checkAmounts(seq uint64) error {
+func (a *Auditor) checkAmounts(at Moment) error {
 	amounts := a.trade.settings.Budget
 	if !amounts.PerDay.positive() {
 		return nil
 	}
-	if err := a.checkAmount(seq, "risk.maxLossPerDay", amounts.PerDay, a.day.lost()); err != nil {
+	if err := a.checkAmount(at, "risk.maxLossPerDay", amounts.PerDay, a.day.lost()); err != nil {
 		return err
 	}
-	return a.checkAmount(seq, "risk.maxTotalLoss", amounts.Total, a.lostInAll())
+	return a.checkAmount(at, "risk.maxTotalLoss", amounts.Total, a.lostInAll())
 }
 
-func (a *Auditor) checkAmount(seq uint64, setting string, amount, lost number) error {
+func (a *Auditor) checkAmount(at Moment, setting string, amount, lost number) error {
 	if !lost.above(amount) {
 		return nil
 	}
 	t := &a.trade
-	excess := Excess{seq, setting, amount.String(), lost.String(), t.failedConditions()}
+	excess := Excess{at, setting, amount.String(), lost.String(), t.failedConditions()}
 	if len(excess.Conditions) == 0 {
 		return fmt.Errorf("%s: expected a loss of at most %s, because every condition held, found %s",
 			setting, amount, lost)

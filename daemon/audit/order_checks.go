@@ -117,6 +117,7 @@ func (a *Auditor) submit(rec *ledger.Record, o *order, prices reading) (err erro
 	}
 	o.ID = o.idIn(rec, a.version)
 	o.recorded = new(a.price)
+	o.submittedMS = rec.UnixMilli
 	a.own.Open = o
 	a.report.Orders++
 	return err
@@ -138,6 +139,7 @@ func (a *Auditor) adoptSell(o *order) error {
 		return fmt.Errorf("adopt: expected a sell of the position of %s, found a %s of %s", held, o.Side, o.Qty)
 	}
 	a.trade.sellTried = a.trade.sellTried || o.Trigger.isZero() && !o.isPartialExit()
+	o.submittedMS = a.exposure.whole.ToMS
 	a.own.Open = o
 	a.report.Orders++
 	return nil

@@ -30,9 +30,7 @@ const (
 
 // Statement is a change of the books that rests on the owner's word.
 type Statement struct {
-	// Seq is the record's sequence number, and MS its Unix time.
-	Seq  uint64        `json:"seq"`
-	MS   int64         `json:"ms"`
+	Moment
 	Kind StatementKind `json:"kind"`
 	// Side is that of a manually resolved order, or of an unusual fill.
 	Side string `json:"side,omitempty"`
@@ -59,7 +57,7 @@ type recordedPrice struct {
 
 // noteStatement adds a statement that books these fills.
 func (a *Auditor) noteStatement(rec *ledger.Record, kind StatementKind, side string, fills ...fill) {
-	s := Statement{Seq: rec.Seq, MS: rec.UnixMilli, Kind: kind, Side: side, Before: a.lastPrice()}
+	s := Statement{Moment: momentOf(rec), Kind: kind, Side: side, Before: a.lastPrice()}
 	var qty, value number
 	for _, f := range fills {
 		qty = qty.add(f.Qty)

@@ -14,8 +14,13 @@ type bootRecord struct {
 	Name, Mode, Market, Symbol string
 	Prices, Sources            string
 	BootID                     string `json:"boot_id"`
-	Params                     settings
-	Specs                      []struct{ Name, Digest, Text string }
+	IntervalMS                 int64  `json:"interval_ms"`
+	Oracle                     struct {
+		Digest  string
+		Sources []Source
+	}
+	Params settings
+	Specs  []struct{ Name, Digest, Text string }
 }
 
 // settings are the params of a boot record.
@@ -68,9 +73,13 @@ type books struct {
 	RealizedPnL           number `json:"realized_pnl"`
 	Precision             precision
 	Halted                string
-	Losses                []loss
-	Open, Fallback        *order
-	Policy                struct {
+	Quarantine            struct {
+		Incident   string
+		RiskHalted bool `json:"risk_halted"`
+	}
+	Losses         []loss
+	Open, Fallback *order
+	Policy         struct {
 		Untrusted bool
 		Verdict   string
 		Limits    struct {
@@ -122,6 +131,10 @@ type order struct {
 	Booked                         totals
 	// recorded are the prices when the order was submitted. The audit adds them.
 	recorded *recordedPrice
+	// The audit also adds the Unix times at which the order was submitted, and at which a stop order was last
+	// seen resting. lowered is true if someone has lowered its trigger at the exchange.
+	submittedMS, confirmedMS int64
+	lowered                  bool
 }
 
 // totals are the sums of an order's fills.
@@ -178,7 +191,7 @@ type tickRecord struct {
 		BalanceUnsettled   bool `json:"balance_unsettled"`
 		Proposal           signal
 		Pushed             []signal
-		Verified           string
+		Verified, Resume   string
 		Reported           *totals
 	}
 	Facts struct {
@@ -199,6 +212,7 @@ type tickRecord struct {
 type stepRecord struct {
 	Obs             struct{ Reading reading }
 	Price, Rounding number
+	Mark            number
 	Exit, Cancel    string
 	Act             *order
 	Books           *books
@@ -207,7 +221,7 @@ type stepRecord struct {
 type outcomeRecord struct {
 	ID, Side, Result string
 	Fills            []fill
-	Gas              number
+	Gas, Edited      number
 	External         bool
 	Transient        bool
 	VenueMS          int64 `json:"venue_ms"`

@@ -187,3 +187,67 @@ func TestShutdownWithTwoReadingsFailsTheAudit(t *testing.T) {
 		t.Errorf("expected an error for the name, found %v", err)
 	}
 }
+
+func TestEditOfTheSourcesBeginsAPeriod(t *testing.T) {
+	const sources = "oracle: {sources: [%s]}\n"
+	const own = "{name: %s, http: {url: 'https://user:key@own.example:8443/key?a=%d', price: $.p}}"
+	list := func(query int) string {
+		return fmt.Sprintf(sources, fmt.Sprintf(own+","+own+","+own, "a", query, "b", 0, "c", 0))
+	}
+	a := agenttest.New(t, spec, list(0))
+	a.Start()
+	a.Spec += list(1)
+	a.Restart()
+	a.Until("a position", 10, a.Holding)
+	a.Restart()
+	a.Spec += list(2)
+	a.Restart()
+	got, err := run(a.Records())
+	a.Must(err)
+	var edits [][2]bool
+	for _, p := range got.Periods {
+		edits = append(edits, [2]bool{p.SourcesEdited, p.PositionOpen})
+	}
+	if diff := cmp.Diff([][2]bool{{false, false}, {true, false}, {true, true}}, edits); diff != "" {
+		t.Errorf("the periods differ (-want +got):\n%s", diff)
+	}
+	want := audit.Source{Name: "a", Kind: "http", Host: "own.example:8443"}
+	if diff := cmp.Diff(want, got.Periods[0].Sources[0]); diff != "" {
+		t.Errorf("the first source differs (-want +got):\n%s", diff)
+	}
+}
+
+func TestUpgradeThatNamesTheSourcesIsNoEdit(t *testing.T) {
+	a := agenttest.New(t, spec)
+	a.Start()
+	a.Restart()
+	a.Restart()
+	const named = `"oracle":\{.*?\]\},`
+	records := a.Records()
+	upgraded := edited(t, records, named, "")
+	rolledBack := slices.Concat(records[:2], edited(t, records[2:], named, ""))
+	for _, records := range [][]*ledger.Record{upgraded, rolledBack} {
+		if got, err := run(records); err != nil || len(got.Periods) != 1 || len(got.Periods[0].Sources) != 3 {
+			t.Errorf("want one period with three sources, got %+v and %v", got.Periods, err)
+		}
+	}
+}
+
+func TestEachReleaseOfTheDrawdownLimitIsListed(t *testing.T) {
+	a := agenttest.New(t, spec, "risk: {maxDrawdownBps: 100, maxLossPerDay: '150'}")
+	a.Strategy = alwaysLong{}
+	a.Spec += "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}\n"
+	a.Start()
+	for _, price := range []string{"97.4", "94.8"} {
+		a.Until("a position", 40, a.Holding)
+		a.Price = agenttest.At(price)
+		a.Until("the exit", 10, a.Flat)
+		a.Tick(2)
+		a.Acknowledge()
+		a.Tick(2)
+	}
+	got, err := run(a.Records())
+	if err != nil || len(got.DrawdownReleases) != 2 || got.Trades != 2 {
+		t.Errorf("want two trades and two releases, got %d, %+v and %v", got.Trades, got.DrawdownReleases, err)
+	}
+}

@@ -26,7 +26,17 @@ type TermsPeriod struct {
 	Terms
 	// Looser names the terms that allow more risk than in the period before, or that belong to another agent.
 	Looser []string `json:"looser,omitempty"`
+	// SourcesEdited is true if the period began with an edit of the price sources. PositionOpen is true if a
+	// position or an order was open at such an edit.
+	SourcesEdited bool `json:"sources_edited,omitempty"`
+	PositionOpen  bool `json:"position_open,omitempty"`
 }
+
+// The mode of simulated fills, and the venue of a backtest.
+const (
+	paper    = "paper"
+	backtest = "backtest"
+)
 
 // Terms are the settings that bound an agent's risk. Money is an exact decimal, in quote units.
 type Terms struct {
@@ -36,6 +46,10 @@ type Terms struct {
 	Mode string `json:"mode"`
 	// SimulatedPrices is true if the boot record says that a price source is simulated or recorded.
 	SimulatedPrices bool `json:"simulated_prices,omitempty"`
+	// Sources lists the price sources. It is empty for a backtest, and for the releases before 0.7.0.
+	// SourcesDigest changes with every edit of them, also of a part that Sources leaves out. It may be empty.
+	Sources       []Source `json:"sources,omitempty"`
+	SourcesDigest string   `json:"sources_digest,omitempty"`
 	// Market is BASE/QUOTE, or empty. Venue names the exchange or the wallet. It is "backtest" for a
 	// backtest, and empty on paper.
 	Market  string `json:"market"`
@@ -60,6 +74,17 @@ type Terms struct {
 	Rules []Digest `json:"rules"`
 	// CustomSpecs lists those of the nine specs that differ from the bundled ones.
 	CustomSpecs []Digest `json:"custom_specs,omitempty"`
+}
+
+// Source is a price source, as the owner's manifest has named it.
+type Source struct {
+	Name string `json:"name"`
+	// Kind is exchange, http, pyth, chainlink, uniswapV2, replay or simulated.
+	Kind string `json:"kind"`
+	// Host is empty if the source has no URL, or if a Secret holds the whole URL.
+	Host string `json:"host,omitempty"`
+	// Feed is the ID of a feed, the address of a pool, or the name of a recorded series.
+	Feed string `json:"feed,omitempty"`
 }
 
 // Digest identifies a spec or a rule. For a file, SHA256 is what sha256sum prints.
@@ -88,6 +113,8 @@ func (b *bootRecord) terms() (Terms, error) {
 	t := Terms{
 		Name:             b.Name,
 		SimulatedPrices:  b.simulatedPrices(),
+		Sources:          b.Oracle.Sources,
+		SourcesDigest:    b.Oracle.Digest,
 		Market:           b.Symbol,
 		Capital:          s.Capital.String(),
 		DrawdownBps:      s.Risk.MaxDrawdownBps,
@@ -100,6 +127,9 @@ func (b *bootRecord) terms() (Terms, error) {
 		Rules:            []Digest{},
 	}
 	t.Mode, t.Venue = b.modeAndVenue()
+	if t.SourcesDigest == "" && b.Sources != "unknown" { // Older releases have only the last accepted sources.
+		t.SourcesDigest = b.Sources
+	}
 	if s.TradeShareBps > 0 {
 		t.TradeShareBps = s.TradeShareBps
 	} else {
@@ -130,10 +160,10 @@ func (b *bootRecord) terms() (Terms, error) {
 func (b *bootRecord) modeAndVenue() (mode, venue string) {
 	words := strings.Fields(b.Market)
 	switch {
-	case b.BootID == "backtest":
-		return "paper", "backtest"
-	case b.Mode != "live" || len(words) < 2 || words[0] == "paper":
-		return "paper", ""
+	case b.BootID == backtest:
+		return paper, backtest
+	case b.Mode != "live" || len(words) < 2 || words[0] == paper:
+		return paper, ""
 	case words[1] == "demo" || words[1] == "testnet":
 		return "live-" + words[1], b.Market
 	}
@@ -167,10 +197,19 @@ func (a *Auditor) beginTerms(rec *ledger.Record, t *Terms) {
 	next := TermsPeriod{First: rec.Seq, FirstMS: rec.UnixMilli, Terms: *t}
 	if n := len(a.report.Periods); n > 0 {
 		last := &a.report.Periods[n-1]
-		if last.Last+1 == rec.Seq && reflect.DeepEqual(last.Terms, *t) {
+		sameDigest := t.SourcesDigest == last.SourcesDigest
+		switch { // An upgrade or a rollback changes only whether the boot records name the sources.
+		case sameDigest && last.Sources == nil:
+			last.Sources = t.Sources
+		case sameDigest && t.Sources == nil:
+			next.Sources = last.Sources
+		}
+		if last.Last+1 == rec.Seq && reflect.DeepEqual(last.Terms, next.Terms) {
 			return
 		}
 		next.Looser = t.looserThan(&last.Terms)
+		next.SourcesEdited = !sameDigest && t.SourcesDigest != "" && last.SourcesDigest != ""
+		next.PositionOpen = next.SourcesEdited && a.exposure.whole.FromMS != 0
 	}
 	a.report.Periods = append(a.report.Periods, next)
 }

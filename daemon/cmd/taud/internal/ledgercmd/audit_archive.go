@@ -47,6 +47,7 @@ func auditArchive(c *cobra.Command, url, dir string, asJSON bool) error {
 	}
 	v := verdictOn(&replayed)
 	v.addArchive(&found)
+	v.addSilence(replayed.Money.Position, time.Since(found.Last))
 	if asJSON {
 		return errors.Join(printJSON(c.OutOrStdout(), &replayed, &v, &found), v.err())
 	}
@@ -97,6 +98,15 @@ func printArrivals(p *terminal.Printer, a *archive.Arrivals) {
 
 // wholeSeconds rounds a duration to the resolution of a store's clock.
 func wholeSeconds(d time.Duration) time.Duration { return max(d.Round(time.Second), time.Second) }
+
+// addSilence warns if an archive that ends with a position has been silent since. Its owner may be sitting out
+// a loss right now.
+func (v *verdict) addSilence(held *audit.Position, silence time.Duration) {
+	if held != nil && silence >= max(audit.UnwatchedLimit, held.NextRecordWithin) {
+		v.Warnings = append(v.Warnings, fmt.Sprint("a position is open, but no record has arrived for ",
+			wholeSeconds(silence)))
+	}
+}
 
 // addArchive adds what the store's history shows. A late order does not fail the audit, because an honest
 // agent sells while the store is down.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -26,31 +25,35 @@ func printStatement(p *terminal.Printer, u explain.Units, m *audit.Report) {
 		printPeriod(row, &m.Periods[i])
 	}
 	unchecked, covered := coverage(m)
+	row("trades", "%d closed%s", m.Trades, covered)
 	row("result", "%s realized, after fees and before burns%s", u.PnL(m.Realized), unchecked)
 	row("fees", "%s, including gas%s", u.Money(m.Fees), covered)
 	row("burned", "%s%s", u.Money(m.Burned), unchecked)
 	row("worst day", "%s%s", describeWorstDay(u, m.WorstDay), covered)
+	row("open loss", "%s%s", describeOpenLoss(u, m.WorstOpenLoss), covered)
+	if m.Unwatched != nil {
+		row("unwatched", "%s%s", describeUnwatched(m.Unwatched), covered)
+	}
 	row("position", "%s", describePosition(u, m.Position))
 	if m.OpenOrder != "" {
 		row("order", "the ledger ends before the result of a %s order", m.OpenOrder)
 	}
-	if w := m.WithoutStop; w != nil {
-		row("stop", "a position lacked a stop order at the exchange for at most %v at a time (see record %d)%s",
-			time.Duration(w.MS)*time.Millisecond, w.Seq, covered)
+	for _, at := range m.DrawdownReleases {
+		row("released", "%s: the agent had reached its drawdown limit, and the owner let it go on", record(at))
 	}
 	for _, e := range m.Exceeded {
-		row("exceeded", "record %d: a loss of %s exceeds %s of %s, because %s",
-			e.Seq, u.Money(e.Lost), e.Setting, u.Money(e.Amount), strings.Join(e.Conditions, ", and "))
+		row("exceeded", "%s: a loss of %s exceeds %s of %s, because %s",
+			record(e.Moment), u.Money(e.Lost), e.Setting, u.Money(e.Amount), strings.Join(e.Conditions, ", and "))
 	}
 	for i := range m.Statements {
 		label := "stated"
 		if isUnusualFill(m.Statements[i]) {
 			label = "unusual"
 		}
-		row(label, "record %d: %s", m.Statements[i].Seq, describeStatement(u, &m.Statements[i]))
+		row(label, "%s: %s", record(m.Statements[i].Moment), describeStatement(u, &m.Statements[i]))
 	}
-	for _, seq := range m.Downgrades {
-		row("version", "record %d has a lower logic version than the records before it", seq)
+	for _, at := range m.Downgrades {
+		row("version", "%s: the logic version is lower than in the records before", record(at))
 	}
 	for _, version := range m.UnreleasedVersions {
 		row("version", "no release has logic version %d", version)
@@ -64,6 +67,9 @@ func printPeriod(row func(label, format string, args ...any), t *audit.TermsPeri
 	for _, line := range describeTerms(&t.Terms) {
 		row("", "%s", line)
 	}
+	if t.Venue != "backtest" {
+		row("", "%s", describeSources(&t.Terms))
+	}
 	for _, rule := range t.Rules {
 		if rules.IsFile(rule.Name) {
 			row("", "%s  %s", rule.SHA256, rule.Name)
@@ -72,9 +78,37 @@ func printPeriod(row func(label, format string, args ...any), t *audit.TermsPeri
 	for _, spec := range t.CustomSpecs {
 		row("", "%s  %s", spec.SHA256, spec.Name)
 	}
+	first := record(audit.Moment{Seq: t.First, MS: t.FirstMS})
 	if len(t.Looser) > 0 {
-		row("looser", "than before, from record %d: %s", t.First, strings.Join(t.Looser, ", "))
+		row("looser", "than before, from %s: %s", first, strings.Join(t.Looser, ", "))
 	}
+	switch {
+	case t.PositionOpen:
+		row("edited", "%s: the owner changed the price sources while a position was open", first)
+	case t.SourcesEdited:
+		row("edited", "%s: the owner changed the price sources while no position was open", first)
+	}
+}
+
+func describeSources(t *audit.Terms) string {
+	if len(t.Sources) == 0 {
+		return "unknown price sources, because releases before 0.7.0 did not record their names"
+	}
+	var each []string
+	for _, s := range t.Sources {
+		text := quoted(s.Kind)
+		if s.Feed != "" {
+			text += " " + quoted(s.Feed)
+		}
+		switch {
+		case s.Host != "":
+			text += " at " + quoted(s.Host)
+		case s.Kind != "simulated" && s.Kind != "replay":
+			text += " at a URL in a Secret"
+		}
+		each = append(each, quoted(s.Name)+" ("+text+")")
+	}
+	return "prices from " + strings.Join(each, ", ")
 }
 
 func describeAgent(t *audit.Terms) string {
@@ -139,7 +173,7 @@ func describeStops(t *audit.Terms) string {
 	return text
 }
 
-var plainWord = regexp.MustCompile(`^[\w./-]{1,127}$`)
+var plainWord = regexp.MustCompile(`^[\w./-]{1,127}(:\d+)?$`)
 
 // quoted returns a text of the owner's choice in a form that can't be taken for other terms.
 func quoted(text string) string {
@@ -175,7 +209,7 @@ func coverage(m *audit.Report) (unchecked, covered string) {
 			first = m.Periods[i+1].First
 		}
 	}
-	return fmt.Sprintf(" (includes the unchecked balances of record %d)", slices.Max(m.Trusted)),
+	return " (includes the unchecked balances of " + record(m.Trusted[len(m.Trusted)-1]) + ")",
 		" (only in records " + strings.Join(ranges, ", ") + ")"
 }
 
@@ -188,6 +222,26 @@ func describeWorstDay(u explain.Units, w *audit.WorstDay) string {
 		limit = "against a limit of " + u.Money(w.Limit)
 	}
 	return fmt.Sprintf("%s lost in the 24 hours up to %s, %s", u.Money(w.Lost), minute(w.MS), limit)
+}
+
+func describeOpenLoss(u explain.Units, l *audit.OpenLoss) string {
+	if l == nil {
+		return "none at a recorded price"
+	}
+	return fmt.Sprintf("%s at worst, at a price of %s in %s", u.Money(l.Lost), u.Price(l.Price), record(l.Moment))
+}
+
+func describeUnwatched(w *audit.Unwatched) string {
+	var parts []string
+	if w.TotalMS > 0 {
+		parts = append(parts, fmt.Sprintf("%s at the longest, %s", length(w.Longest.MS()), dates(w.Longest)),
+			fmt.Sprintf("%s in all, %s", length(w.TotalMS), dates(w.Within)))
+	}
+	if w.UnknownMS > 0 {
+		parts = append(parts, "unknown for "+length(w.UnknownMS)+
+			", because releases before 0.7.0 recorded no prices between their ticks")
+	}
+	return cmp.Or(strings.Join(parts, "; "), "never: each position always had a current price or a resting stop order")
 }
 
 func describePosition(u explain.Units, held *audit.Position) string {
@@ -237,6 +291,12 @@ func describeStatement(u explain.Units, s *audit.Statement) string {
 func describePrice(u explain.Units, p *audit.Price) string {
 	return u.Price(p.Price) + " (" + minute(p.MS) + ")"
 }
+
+func record(at audit.Moment) string { return fmt.Sprintf("record %d of %s", at.Seq, minute(at.MS)) }
+
+func dates(s audit.Span) string { return "from " + minute(s.FromMS) + " to " + minute(s.ToMS) }
+
+func length(ms int64) string { return wholeSeconds(time.Duration(ms) * time.Millisecond).String() }
 
 func minute(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04 UTC") }
 

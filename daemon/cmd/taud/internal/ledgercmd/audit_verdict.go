@@ -1,6 +1,7 @@
 package ledgercmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -29,6 +30,10 @@ type verdict struct {
 	Warnings []string `json:"warnings"`
 	// NotReplayed is the number of records whose decisions were not recomputed.
 	NotReplayed uint64 `json:"not_replayed"`
+	// Paper is true if any fills were simulated, or were made with the play money of an exchange's sandbox.
+	Paper bool `json:"paper"`
+
+	watchUnknown bool
 }
 
 // verdictOn returns the conclusion from a replay.
@@ -42,11 +47,19 @@ func verdictOn(r *replay.Result) verdict {
 	}
 	hasCustomSpecs := func(p audit.TermsPeriod) bool { return len(p.CustomSpecs) > 0 }
 	isLooser := func(p audit.TermsPeriod) bool { return len(p.Looser) > 0 }
+	editedWhileOpen := func(p audit.TermsPeriod) bool { return p.PositionOpen }
+	v.Paper = slices.ContainsFunc(m.Periods, func(p audit.TermsPeriod) bool { return p.Mode != "live" })
+	unwatched := cmp.Or(m.Unwatched, &audit.Unwatched{})
+	v.watchUnknown = unwatched.UnknownMS >= audit.UnwatchedLimit.Milliseconds()
+	longest := unwatched.Longest.MS()
 	for _, c := range []struct {
 		applies bool
 		warning string
 	}{
 		{len(m.Exceeded) > 0, "a loss exceeded its limit"},
+		{longest >= audit.UnwatchedLimit.Milliseconds(), "a position was unwatched for " + length(longest)},
+		{len(m.DrawdownReleases) > 0, "the owner released the drawdown limit"},
+		{slices.ContainsFunc(m.Periods, editedWhileOpen), "the price sources were edited while a position was open"},
 		{slices.ContainsFunc(m.Periods, isLooser), "the terms became looser"},
 		{slices.ContainsFunc(m.Periods, hasCustomSpecs), "the agent ran specs that are not the bundled ones"},
 		{slices.ContainsFunc(m.Statements, isFromOwner), "the result includes amounts that the owner has stated"},
@@ -92,6 +105,12 @@ func (v *verdict) print(p *terminal.Printer, shown string) error {
 	replayed := ", and every decision replays."
 	if v.NotReplayed > 0 {
 		replayed = fmt.Sprintf(", but the decisions of %d records were not replayed.", v.NotReplayed)
+	}
+	if v.watchUnknown {
+		replayed += " Whether its positions were always watched is unknown."
+	}
+	if v.Paper {
+		replayed += " These are paper trades, without real money."
 	}
 	if len(v.Warnings) == 0 {
 		p.Linef("The audit passed: %s%s", shown, replayed)

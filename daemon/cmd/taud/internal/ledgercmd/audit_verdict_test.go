@@ -33,7 +33,7 @@ func TestAuditWarnsOfLateRecords(t *testing.T) {
 func TestFiguresOfAPrunedLedgerSayWhatTheyCover(t *testing.T) {
 	r := replay.Result{Records: 30, Pruned: 80, Passed: 10, Money: audit.Report{
 		Periods:  []audit.TermsPeriod{{First: 0, Last: 4}, {First: 5, Last: 9}, {First: 100, Last: 119}},
-		Trusted:  []uint64{100},
+		Trusted:  []audit.Moment{{Seq: 100, MS: 60_000}},
 		Realized: "5", Fees: "1", Burned: "0",
 	}}
 	var got strings.Builder
@@ -42,10 +42,10 @@ func TestFiguresOfAPrunedLedgerSayWhatTheyCover(t *testing.T) {
 	v := verdictOn(&r)
 	_ = v.print(p, "it adds up")
 	for _, want := range []string{
-		"+5 realized, after fees and before burns (includes the unchecked balances of record 100)\n",
+		"before burns (includes the unchecked balances of record 100 of 1970-01-01 00:01 UTC)\n",
 		"worst day no realized loss (only in records 0 to 9, 100 to 119)\n",
 		"warning: the balances after the pruned records could not be checked. " +
-			"It adds up, but the decisions of 90 records were not replayed.\n",
+			"It adds up, but the decisions of 90 records were not replayed.",
 	} {
 		if !strings.Contains(got.String(), want) {
 			t.Errorf("expected %q, found\n%s", want, &got)
@@ -55,8 +55,10 @@ func TestFiguresOfAPrunedLedgerSayWhatTheyCover(t *testing.T) {
 
 func TestUnusualFillIsNotCalledTheOwnersStatement(t *testing.T) {
 	r := replay.Result{Money: audit.Report{
-		Periods:    []audit.TermsPeriod{{First: 0, Last: 9}},
-		Statements: []audit.Statement{{Seq: 7, Kind: audit.UnusualFill, Side: "sell", Qty: "1", Price: "110"}},
+		Periods: []audit.TermsPeriod{{First: 0, Last: 9}},
+		Statements: []audit.Statement{
+			{Moment: audit.Moment{Seq: 7}, Kind: audit.UnusualFill, Side: "sell", Qty: "1", Price: "110"},
+		},
 	}}
 	var got strings.Builder
 	p := terminal.NewPrinter(&got)
@@ -64,11 +66,103 @@ func TestUnusualFillIsNotCalledTheOwnersStatement(t *testing.T) {
 	v := verdictOn(&r)
 	_ = v.print(p, "it adds up")
 	for _, want := range []string{
-		"\nunusual   record 7: a sell order",
+		"\nunusual   record 7 of 1970-01-01 00:00 UTC: a sell order",
 		"with a warning: a fill is far better than the recorded prices. It adds up",
 	} {
 		if !strings.Contains(got.String(), want) {
 			t.Errorf("expected %q, found\n%s", want, &got)
+		}
+	}
+}
+
+func TestLastLineNamesWhatLimitsTheResult(t *testing.T) {
+	live := audit.TermsPeriod{Terms: audit.Terms{Mode: "live"}}
+	edited := live
+	edited.SourcesEdited = true
+	editedWhileOpen := edited
+	editedWhileOpen.PositionOpen = true
+	const passed, warning = "The audit passed: it adds up, and every decision replays.", "The audit passed with a warning: "
+	const rest = ". It adds up, and every decision replays."
+	for _, c := range []struct {
+		name   string
+		period audit.TermsPeriod
+		money  audit.Report
+		want   string
+	}{
+		{"nothing", live, audit.Report{}, passed},
+		{"paper", audit.TermsPeriod{Terms: audit.Terms{Mode: "paper"}}, audit.Report{},
+			passed + " These are paper trades, without real money."},
+		{"many short gaps", live,
+			audit.Report{Unwatched: &audit.Unwatched{Longest: audit.Span{ToMS: 299_999}, TotalMS: 900_000}}, passed},
+		{"a long gap", live, audit.Report{Unwatched: &audit.Unwatched{Longest: audit.Span{ToMS: 300_000}}},
+			warning + "a position was unwatched for 5m0s" + rest},
+		{"an older release", live, audit.Report{Unwatched: &audit.Unwatched{UnknownMS: 300_000}},
+			passed + " Whether its positions were always watched is unknown."},
+		{"a release", live, audit.Report{DrawdownReleases: []audit.Moment{{}}},
+			warning + "the owner released the drawdown limit" + rest},
+		{"an edit while flat", edited, audit.Report{}, passed},
+		{"an edit with a position", editedWhileOpen, audit.Report{},
+			warning + "the price sources were edited while a position was open" + rest},
+	} {
+		c.money.Periods = []audit.TermsPeriod{c.period}
+		v := verdictOn(&replay.Result{Money: c.money})
+		var got strings.Builder
+		if err := v.print(terminal.NewPrinter(&got), "it adds up"); err != nil || got.String() != c.want+"\n" {
+			t.Errorf("%s: want %q, got %q and %v", c.name, c.want, &got, err)
+		}
+	}
+}
+
+func TestSilentArchiveWarnsOnlyWithAPosition(t *testing.T) {
+	for _, c := range []struct {
+		held    *audit.Position
+		silence time.Duration
+		want    int
+	}{
+		{nil, time.Hour, 0},
+		{&audit.Position{NextRecordWithin: 4 * time.Minute}, 299 * time.Second, 0},
+		{&audit.Position{NextRecordWithin: 4 * time.Minute}, 300 * time.Second, 1},
+		{&audit.Position{NextRecordWithin: 24 * time.Hour}, time.Hour, 0},
+	} {
+		var v verdict
+		if v.addSilence(c.held, c.silence); len(v.Warnings) != c.want {
+			t.Errorf("%+v after %v: want %d warnings, got %q", c.held, c.silence, c.want, v.Warnings)
+		}
+	}
+}
+
+func TestStatementDatesTheUnwatchedTimeAndNamesTheSources(t *testing.T) {
+	const hour = 3_600_000
+	terms := audit.Terms{Sources: []audit.Source{
+		{Name: "kraken", Kind: "http", Host: "127.0.0.1:8000"},
+		{Name: "a (exchange), b", Kind: "chainlink", Feed: "0xAB"},
+		{Name: "old", Kind: "replay", Feed: "sp500-daily"},
+	}}
+	r := replay.Result{Money: audit.Report{
+		Periods: []audit.TermsPeriod{{}, {First: 5, FirstMS: hour, Terms: terms, SourcesEdited: true}},
+		Trades:  6,
+		Unwatched: &audit.Unwatched{
+			Longest: audit.Span{FromMS: 2 * hour, ToMS: 3 * hour},
+			Within:  audit.Span{FromMS: hour, ToMS: 4 * hour}, TotalMS: hour + 1000, UnknownMS: 60_000,
+		},
+		WorstOpenLoss:    &audit.OpenLoss{Moment: audit.Moment{Seq: 7, MS: hour}, Lost: "274", Price: "1400"},
+		DrawdownReleases: []audit.Moment{{Seq: 8, MS: hour}},
+	}}
+	var got strings.Builder
+	printReplayed(terminal.NewPrinter(&got), &r, replayedTheSame)
+	for _, want := range []string{
+		"unknown price sources, because",
+		`prices from kraken (http at 127.0.0.1:8000), "a (exchange), b" (chainlink 0xAB at a URL in a Secret), ` +
+			"old (replay sp500-daily)\n",
+		"edited    record 5 of 1970-01-01 01:00 UTC: the owner changed the price sources while no position was open\n",
+		"trades    6 closed\n",
+		"open loss 274 at worst, at a price of 1,400 in record 7 of 1970-01-01 01:00 UTC\n",
+		"unwatched 1h0m0s at the longest, from 1970-01-01 02:00 UTC to 1970-01-01 03:00 UTC; " +
+			"1h0m1s in all, from 1970-01-01 01:00 UTC to 1970-01-01 04:00 UTC; unknown for 1m0s, because",
+		"released  record 8 of 1970-01-01 01:00 UTC: the agent had reached its drawdown limit",
+	} {
+		if !strings.Contains(got.String(), want) {
+			t.Errorf("want %q, got\n%s", want, &got)
 		}
 	}
 }
