@@ -60,8 +60,10 @@ var ownLengths = map[string]int{
 	"Observation.ZoneOffsets": rules.MaxRules, "Rule.Name": rules.MaxName, "Verdict.Name": rules.MaxName,
 	"Action.Rule": rules.MaxName, "State.ExitRule": rules.MaxName, "Verdict.Because": rules.MaxBecause,
 	"Journal.Events": rules.MaxEvents, "Journal.Highs": rules.MaxHighs, "Run.Key": rules.KeyLength,
-	"Rule.Spec":   0, // it counts towards Spec.Text
-	"Action.Side": len(core.Sell), "Policy.KillSwitch": len("Pause"), "Policy.Verdict": len(core.PolicyCompliant),
+	"Oracle.Digest": 64, "Oracle.Sources": maxSources, "PriceSource.Name": 32, "PriceSource.Kind": 9,
+	"PriceSource.Feed": 66,
+	"Rule.Spec":        0, // it counts towards Spec.Text
+	"Action.Side":      len(core.Sell), "Policy.KillSwitch": len("Pause"), "Policy.Verdict": len(core.PolicyCompliant),
 }
 
 // inflate returns a T whose every field has its widest encoding. Unbounded strings become text, and

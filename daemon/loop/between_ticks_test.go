@@ -1,6 +1,7 @@
 package loop_test
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -291,7 +292,8 @@ func TestWithoutABreachTheRecordsAreTheSameWithTheCheckOnAndOff(t *testing.T) {
 		}
 		g.expect(g.Holding() && len(g.Anomalies(0)) == 0, "a position and no anomaly")
 		for _, rec := range g.Records()[1:] {
-			if rec.Kind != ledger.KindOutcome { // an order's ID depends on the boot record
+			isStopCheck := bytes.HasPrefix(rec.Body(), []byte(`{"mark":`))
+			if rec.Kind != ledger.KindOutcome && !isStopCheck { // an order's ID depends on the boot record
 				bodies = append(bodies,
 					regexp.MustCompile(`"(id|config)":"[^"]*"`).ReplaceAllString(string(rec.Body()), ""))
 			}

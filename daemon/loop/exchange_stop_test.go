@@ -93,7 +93,7 @@ func TestStopIsRecordedBeforeItIsSentAndCoversOnlyThePosition(t *testing.T) {
 	records := len(g.Records())
 	g.expectRequests("", g.idle(5*time.Minute))
 	g.expectRequests("query, balance", g.tick)
-	g.expect(len(g.Records()) == records+1 && g.LastTick().Healthy, "only a healthy tick")
+	g.expect(len(g.Records()) == records+2 && g.LastTick().Healthy, "only a stop check and a healthy tick")
 }
 
 func TestNothingIsAskedBetweenTheCancelAndTheSell(t *testing.T) {

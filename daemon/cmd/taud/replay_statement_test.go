@@ -68,8 +68,8 @@ func TestReplayAuditsTheLedgerOfEachRelease(t *testing.T) {
 			decisions = "and every decision replays"
 		}
 		expectAudit(t, fmt.Sprintf("../../loop/testdata/rules-%d", version), exitGood,
-			"audited 5 orders", "; bundled specs\nresult    -1.20 realized", "\nfees      0.299,",
-			"\nThe audit passed: the money in 30 records adds up, "+decisions+".\n")
+			"audited 5 orders", "; bundled specs\ntrades    1 closed\nresult    -1.20 realized", "\nfees      0.299,",
+			"\nThe audit passed: the money in 30 records adds up, "+decisions+". These are paper trades")
 	}
 }
 
@@ -79,16 +79,23 @@ func TestStatementShowsAnOpenPosition(t *testing.T) {
 	a.Tick(1)
 	expectAudit(t, a.Dir, exitGood,
 		": test, paper, ETH/USD\n"+
+			"          prices from simulated-1 (simulated), …\n"+
 			"          capital 1,000 USD, buys of up to 1 ETH\n"+
 			"          loss limits of 30 USD a day and 150 USD in total…\n"+
 			"          stop-loss 20 %; slippage …\n"+
 			"          no rules; bundled specs\n"+
+			"trades    0 closed\n"+
 			"result    0 USD realized…\nfees      0.10 USD, including gas\nburned    0 USD\n"+
 			"worst day no realized loss\n"+
+			"open loss 14.10 USD at worst, at a price of 86 USD in record …\n"+
+			"unwatched never: …\n"+
 			"position  1 ETH that cost 100.10 USD; -14.10 USD unrealized at the last recorded price, 86 USD (…)\n"+
-			"The audit passed: the money in … records adds up, and every decision replays.\n")
+			"The audit passed: the money in … records adds up, and every decision replays. These are paper trades, …\n")
 	_, out, _ := runCLI(t, "replay", a.Dir, "--json")
-	for _, want := range []string{`"unrealized":"-14.1"`, `"warnings":[]`, `"not_replayed":0`, `"stop_loss_bps":2000`} {
+	for _, want := range []string{
+		`"unrealized":"-14.1"`, `"warnings":[]`, `"not_replayed":0`, `"stop_loss_bps":2000`, `"paper":true`,
+		`"lost":"14.1"`, `"trades":0`, `"unwatched":{"total_ms":0,"unknown_ms":0}`, `"name":"simulated-1"`,
+	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("want %s, got %s", want, out)
 		}
@@ -103,7 +110,7 @@ func TestStatementShowsLimitsThatWereLiftedForOneTrade(t *testing.T) {
 	a.Spec += "risk: {maxLossPerDay: '30', maxTotalLoss: '150'}\n"
 	a.Restart()
 	const worst = "worst day 40.16 USD lost in the 24 hours up to …, against a limit of 1,000 USD\n"
-	expectAudit(t, a.Dir, exitGood, "limits of 1,000 USD a day…\n…\n…\nterms …\n…\n…limits of 30 USD a day",
+	expectAudit(t, a.Dir, exitGood, "limits of 1,000 USD a day…\n…\n…\nterms …\n…\n…\n…limits of 30 USD a day",
 		worst, "The audit passed: ")
 	a.Spec = lifted
 	a.Restart()
@@ -135,7 +142,7 @@ func TestStatementListsAWriteOffThatHidesALoss(t *testing.T) {
 	a.Start()
 	a.Tick(1)
 	expectAudit(t, a.Dir, exitGood, stated+"and the next was 85 USD (2023-11-14 23:13 UTC)\n",
-		"The audit passed with a warning: the result includes amounts that the owner has stated.")
+		"warning: a position was unwatched for 1h0m…; the result includes amounts that the owner has stated.")
 }
 
 func TestReplayJudgesAClaimOfAnotherVersion(t *testing.T) {
@@ -143,7 +150,7 @@ func TestReplayJudgesAClaimOfAnotherVersion(t *testing.T) {
 		version, gain, code int
 		want                string
 	}{
-		{23, 0, exitGood, "warning: the logic version decreases. … decisions of 2 records were not replayed.\n"},
+		{23, 0, exitGood, "warning: the logic version decreases. … decisions of 2 records were not replayed."},
 		{22, 0, exitGood, "decreases; some records have a logic version that was never released."},
 		{22, 500, exitWrong, "fails the audit: books.cash: expected 899.9, found 1399.9"},
 		{18, 500, exitUnsaid, "The audit is incomplete: some records have logic version 18,"},
@@ -210,7 +217,7 @@ func TestStatementListsTheRuleFilesOfEachPeriod(t *testing.T) {
 		a.Start()
 		a.Stop()
 	}
-	const otherTerms = "…\n…\n…\n…"
+	const otherTerms = "…\n…\n…\n…\n…"
 	expectAudit(t, a.Dir, exitGood, fmt.Sprintf(`terms     records 0 to 2, %[1]s
           rules inline; bundled specs
 terms     records 3 to 8, %[1]s
@@ -219,10 +226,10 @@ terms     records 3 to 8, %[1]s
 terms     records 9 to 11, %[1]s
           rules inline, mine.tau; bundled specs
           %[3]x  mine.tau
-looser    than before, from record 9: rules
+looser    than before, from record 9 of …: rules
 terms     records 12 to 14, %[1]s
           rules inline; bundled specs
-looser    than before, from record 12: rules
+looser    than before, from record 12 of …: rules
 `, otherTerms, sha256.Sum256([]byte(first)), sha256.Sum256([]byte(edited))))
 }
 

@@ -64,11 +64,11 @@ func printStatement(p *terminal.Printer, u explain.Units, m *audit.Report) {
 func printPeriod(row func(label, format string, args ...any), t *audit.TermsPeriod) {
 	row("terms", "records %d to %d, %s to %s: %s",
 		t.First, t.Last, minute(t.FirstMS), minute(t.LastMS), describeAgent(&t.Terms))
-	for _, line := range describeTerms(&t.Terms) {
-		row("", "%s", line)
-	}
 	if t.Venue != "backtest" {
 		row("", "%s", describeSources(&t.Terms))
+	}
+	for _, line := range describeTerms(&t.Terms) {
+		row("", "%s", line)
 	}
 	for _, rule := range t.Rules {
 		if rules.IsFile(rule.Name) {
