@@ -1,6 +1,7 @@
 package httpx
 
 import (
+	"math/bits"
 	"slices"
 	"sync"
 	"time"
@@ -14,9 +15,13 @@ type Latency struct {
 	// less than a second. A server error is no response, because a gateway may send it for a dead server.
 	// A new connection's handshake has a timeout of its own, so it counts as another response.
 	Response time.Duration
-	// Rare is true if such responses are under a third of all within ResponseMemory. Every exchange has such spikes.
+	// Rare is true if such responses are spikes, which every exchange has. They are if they make up less than a
+	// third of all within ResponseMemory. An idle client gets too few responses in that time, so up to longestSpike
+	// they also are if fewer than four of the last eight were slow.
 	Rare bool
 }
+
+const longestSpike = 5 * time.Second
 
 // Latency returns how long the latest requests took.
 func (o *Once) Latency() Latency {
@@ -35,7 +40,8 @@ func (o *Once) Latency() Latency {
 			quick++
 		}
 	}
-	l.Rare = slow > 0 && quick > 2*slow
+	fewLately := bits.OnesCount8(log.lastEight) < 4 && l.Response <= longestSpike
+	l.Rare = slow > 0 && (quick > 2*slow || fewLately)
 	return l
 }
 
@@ -44,6 +50,8 @@ type latencyLog struct {
 	mu        sync.Mutex
 	slowUntil time.Time
 	responses []timedResponse
+	// lastEight has a bit for each of the last eight responses, of any age. It is set if that one was slow.
+	lastEight uint8
 }
 
 type timedResponse struct {
@@ -66,5 +74,9 @@ func (l *latencyLog) noteWait(begun time.Time) {
 func (l *latencyLog) noteResponse(took time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.lastEight <<= 1
+	if took >= slowRequest {
+		l.lastEight |= 1
+	}
 	l.responses = append(slices.DeleteFunc(l.responses, timedResponse.forgotten), timedResponse{time.Now(), took})
 }

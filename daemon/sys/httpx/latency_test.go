@@ -19,9 +19,11 @@ func TestLatencyCountsResponsesThatNobodyWaitedFor(t *testing.T) {
 		delay, timeout time.Duration // Connecting adds 100 ms to the delay.
 		want           result
 	}{
-		"quick":                     {899 * ms, time.Minute, result{true, 1, Latency{}}},
-		"slow with the handshake":   {900 * ms, time.Minute, result{true, 1, Latency{Slow: true}}},
-		"slow":                      {1000 * ms, time.Minute, result{true, 1, Latency{Slow: true, Response: 1000 * ms}}},
+		"quick":                   {899 * ms, time.Minute, result{true, 1, Latency{}}},
+		"slow with the handshake": {900 * ms, time.Minute, result{true, 1, Latency{Slow: true}}},
+		"slow": {
+			1000 * ms, time.Minute, result{true, 1, Latency{Slow: true, Response: 1000 * ms, Rare: true}},
+		},
 		"given up":                  {10_000 * ms, 1000 * ms, result{true, 1, Latency{Slow: true, Response: 10 * time.Second}}},
 		"given up early":            {9900 * ms, 999 * ms, result{true, 1, Latency{}}},
 		"given up while connecting": {0, 50 * ms, result{}},
@@ -53,15 +55,33 @@ func TestLatencyCountsResponsesThatNobodyWaitedFor(t *testing.T) {
 	}
 }
 
-func TestSlowResponsesAreRareWhileTheyAreUnderAThird(t *testing.T) {
-	o := NewOnce(100)
-	for i, step := range []struct {
-		took time.Duration
-		rare bool
-	}{{0, false}, {time.Second, false}, {0, false}, {0, true}, {3 * time.Second, false}} {
-		o.latency.noteResponse(step.took)
-		if got := o.Latency(); got.Rare != step.rare {
-			t.Errorf("after response %d: want rare=%t, got %+v", i, step.rare, got)
-		}
+func TestSlowResponsesThatAreRare(t *testing.T) {
+	// Each digit is the time of one response in seconds, and each dot is a pause of a minute.
+	for responses, want := range map[string]bool{
+		"000":            false,
+		"5":              true,
+		"6":              false,
+		"6000":           true,
+		"2.2.2":          true,
+		"2.2.2.2":        false,
+		"2.0.2.0.2.0.2":  false,
+		"2.00000.2.2.2":  true,
+		"000000002222":   false,
+		"0000000002222":  true,
+		"2.2.2.2.2.2.00": false,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			o := NewOnce(100)
+			for _, digit := range responses {
+				if digit == '.' {
+					time.Sleep(time.Minute)
+				} else {
+					o.latency.noteResponse(time.Duration(digit-'0') * time.Second)
+				}
+			}
+			if got := o.Latency(); got.Rare != want {
+				t.Errorf("%s: want rare=%t, got %+v", responses, want, got)
+			}
+		})
 	}
 }

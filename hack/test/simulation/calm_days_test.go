@@ -119,6 +119,13 @@ func expectCalmDays(t *testing.T, from, to uint64, length time.Duration) {
 
 func TestCalmHoursAreSilent(t *testing.T) { expectCalmDays(t, 2, 4, 2*time.Hour) }
 
+// In these seeds, a flat agent once took a few spikes among its rare requests for a slow exchange.
+func TestSpikesOfAnIdleAgentAreSilent(t *testing.T) {
+	for _, seed := range []uint64{42, 62} {
+		expectCalmDays(t, seed, seed+1, time.Hour)
+	}
+}
+
 func TestCalmDaysAreSilentLong(t *testing.T) {
 	tier.Long(t)
 	from, to := lastingSeeds(t, 0, 8)
