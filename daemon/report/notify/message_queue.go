@@ -95,6 +95,17 @@ func (q *queue) next(format v1alpha1.NotificationFormat, urgentFirst bool, now t
 	return batch
 }
 
+// oldestOfEachAgent returns a batch of one notification for each agent that has any.
+func (q *queue) oldestOfEachAgent() (batches [][]*queued) {
+	for _, m := range q.waiting {
+		sameAgent := func(batch []*queued) bool { return batch[0].Agent == m.Agent && batch[0].Market == m.Market }
+		if !slices.ContainsFunc(batches, sameAgent) {
+			batches = append(batches, []*queued{m})
+		}
+	}
+	return batches
+}
+
 // separator stands between the texts of one request.
 const separator = "\n\n"
 
