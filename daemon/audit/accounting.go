@@ -31,9 +31,8 @@ func (a *Auditor) tick(rec *ledger.Record, t *tickRecord) (*books, error) {
 	if account.Err == "" && !t.Obs.BalanceUnsettled && t.Obs.Reconciling == "" {
 		a.confirmStop(rec)
 	}
-	hasPrice := t.Facts.Fresh.OK || t.Facts.ExitQuorum || account.Bid.positive() || a.settings.market(prices).positive()
 	// While the result of a buy is unknown, the prices protect nothing.
-	a.noteWatch(rec, hasPrice && t.Exit == "" && (t.Position.positive() || t.Act != nil))
+	a.noteWatch(rec, t.Exit == "" && (t.Position.positive() || t.Act != nil) && a.hasCurrentPrice(t, prices))
 	a.noteOpenLoss(rec, t.Facts.Price)
 	if q := &a.stated.Quarantine; q.RiskHalted && t.Obs.Resume == q.Incident {
 		a.report.DrawdownReleases = append(a.report.DrawdownReleases, momentOf(rec))

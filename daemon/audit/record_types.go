@@ -132,9 +132,9 @@ type order struct {
 	// recorded are the prices when the order was submitted. The audit adds them.
 	recorded *recordedPrice
 	// The audit also adds the Unix times at which the order was submitted, and at which a stop order was last
-	// seen resting. lowered is true if someone has lowered its trigger at the exchange.
+	// seen resting. edited is true if someone has edited the order at the exchange.
 	submittedMS, confirmedMS int64
-	lowered                  bool
+	edited                   bool
 }
 
 // totals are the sums of an order's fills.

@@ -30,6 +30,9 @@ func TestLooserTermsAreNamed(t *testing.T) {
 		"risk: {trailingStartBps: 600}":                        "trailing stop",
 		"economics: {slippageBpsLimit: 21}":                    "slippage",
 		"risk: {emergencySlippageBps: 201}":                    "slippage",
+		"oracle: {minQuorum: 1}":                               "quorum",
+		"oracle: {toleranceBps: 5000}":                         "quorum",
+		"oracle: {maxAge: 1h}":                                 "age of a price",
 		"risk: {exchangeStop: false}":                          "exchange stop",
 	} {
 		a := agenttest.New(t, spec, tight)

@@ -50,6 +50,10 @@ type Terms struct {
 	// SourcesDigest changes with every edit of them, also of a part that Sources leaves out. It may be empty.
 	Sources       []Source `json:"sources,omitempty"`
 	SourcesDigest string   `json:"sources_digest,omitempty"`
+	// Quorum sources must agree within ToleranceBps. MaxPriceAgeMS is the highest age that any of them may have.
+	Quorum        int   `json:"quorum"`
+	ToleranceBps  int64 `json:"tolerance_bps"`
+	MaxPriceAgeMS int64 `json:"max_price_age_ms"`
 	// Market is BASE/QUOTE, or empty. Venue names the exchange or the wallet. It is "backtest" for a
 	// backtest, and empty on paper.
 	Market  string `json:"market"`
@@ -87,6 +91,9 @@ type Source struct {
 	Feed string `json:"feed,omitempty"`
 }
 
+// IsReal reports whether the source is neither simulated nor recorded.
+func (s Source) IsReal() bool { return s.Kind != "simulated" && s.Kind != "replay" }
+
 // Digest identifies a spec or a rule. For a file, SHA256 is what sha256sum prints.
 type Digest struct {
 	Name   string `json:"name"`
@@ -115,6 +122,9 @@ func (b *bootRecord) terms() (Terms, error) {
 		SimulatedPrices:  b.simulatedPrices(),
 		Sources:          b.Oracle.Sources,
 		SourcesDigest:    b.Oracle.Digest,
+		Quorum:           s.Freshness.MinQuorum,
+		ToleranceBps:     s.Freshness.ToleranceBps,
+		MaxPriceAgeMS:    slices.Max(append([]int64{0}, s.Freshness.MaxAgeMS...)),
 		Market:           b.Symbol,
 		Capital:          s.Capital.String(),
 		DrawdownBps:      s.Risk.MaxDrawdownBps,
@@ -243,6 +253,8 @@ func (t *Terms) looserThan(before *Terms) (names []string) {
 		{"trailing stop", isWidened(before.TrailingBps, t.TrailingBps) || startsLater},
 		{"exchange stop", before.ExchangeStop && !t.ExchangeStop},
 		{"slippage", t.SlippageBps > before.SlippageBps || t.EmergencyBps > before.EmergencyBps},
+		{"quorum", t.Quorum < before.Quorum || t.ToleranceBps > before.ToleranceBps},
+		{"age of a price", t.MaxPriceAgeMS > before.MaxPriceAgeMS},
 		{"rules", !containsAll(t.Rules, before.Rules)},
 		{"specs", !containsAll(before.CustomSpecs, t.CustomSpecs)},
 	} {

@@ -12,18 +12,18 @@ import (
 // position is watched while one of these holds, and unwatched otherwise:
 //
 //   - The last recorded price is current. That ends with a restart, with a tick that has no price, and with an
-//     exit, because a price protects nothing if the sale does not happen. If the next record comes more than
-//     priceLife later, all the time since that price is unwatched.
-//   - A stop order rests at a real exchange. If someone else has cancelled or lowered it, it counts only until
+//     exit, because a price protects nothing if the sale does not happen. If the next record is overdue,
+//     all the time since that price is unwatched.
+//   - A stop order rests at a real exchange. If someone else has cancelled or edited it, it counts only until
 //     it was last confirmed. On paper, a stop order depends on the agent's own prices, so it never counts.
 //   - A sell order for the whole position is under way, and it fills.
 //
 // Older releases recorded no price between two ticks. If their ticks are far apart, that time is unknown.
 
 const (
-	// priceLife is how long a recorded price may stay current. A holder records one every three minutes.
+	// priceLife is the most that a price may be old. A holder records one at least every three minutes.
 	priceLife = 4 * time.Minute
-	// UnwatchedLimit is the unwatched time from which an audit warns.
+	// UnwatchedLimit is the unwatched time within one hour from which an audit warns.
 	UnwatchedLimit = 5 * time.Minute
 	// lateTick is how much later than its interval a tick may come.
 	lateTick = time.Minute
@@ -37,8 +37,29 @@ type Unwatched struct {
 	// Within reaches from the beginning of the first such time to the end of the last, and TotalMS is their sum.
 	Within  Span  `json:"within,omitzero"`
 	TotalMS int64 `json:"total_ms"`
+	// WorstHourMS is the largest sum within one hour. It reveals a series of short breaks.
+	WorstHourMS int64 `json:"worst_hour_ms"`
 	// UnknownMS is the further time for which the records of an older release can't show either.
 	UnknownMS int64 `json:"unknown_ms"`
+
+	// lastHour has the times that reach into the hour before the end of Within.
+	lastHour []Span
+}
+
+func (u *Unwatched) add(gap Span) {
+	u.TotalMS += gap.MS()
+	u.Within = Span{cmp.Or(u.Within.FromMS, gap.FromMS), gap.ToMS}
+	if gap.MS() > u.Longest.MS() {
+		u.Longest = gap
+	}
+	hour := Span{gap.ToMS - time.Hour.Milliseconds(), gap.ToMS}
+	earlier := func(s Span) bool { return s.ToMS <= hour.FromMS }
+	u.lastHour = append(slices.DeleteFunc(slices.Clone(u.lastHour), earlier), gap)
+	sum := hour.MS()
+	for _, watched := range hour.without(u.lastHour) {
+		sum -= watched.MS()
+	}
+	u.WorstHourMS = max(u.WorstHourMS, sum)
 }
 
 // Span is the time between two Unix times in milliseconds.
@@ -95,11 +116,7 @@ func (e *exposure) addTo(u Unwatched) Unwatched {
 		u.UnknownMS += unproven.MS()
 		for _, gap := range unproven.without(e.unknown) {
 			u.UnknownMS -= gap.MS()
-			u.TotalMS += gap.MS()
-			u.Within = Span{cmp.Or(u.Within.FromMS, gap.FromMS), gap.ToMS}
-			if gap.MS() > u.Longest.MS() {
-				u.Longest = gap
-			}
+			u.add(gap)
 		}
 	}
 	return u
@@ -107,10 +124,27 @@ func (e *exposure) addTo(u Unwatched) Unwatched {
 
 // longestSilence returns the longest time between two records of an agent that watches its position.
 func (a *Auditor) longestSilence() time.Duration {
-	if a.version >= stopChecksSince && !a.terms.SimulatedPrices { // Simulated prices move only at ticks.
-		return priceLife
+	nextTick := cmp.Or(a.interval, 24*time.Hour) + lateTick
+	if a.version >= stopChecksSince && !a.terms.movesOnlyAtTicks() {
+		return min(nextTick, priceLife)
 	}
-	return max(priceLife, cmp.Or(a.interval, 24*time.Hour)+lateTick)
+	return nextTick
+}
+
+// movesOnlyAtTicks reports whether all prices are simulated or recorded, so that none changes between ticks.
+func (t *Terms) movesOnlyAtTicks() bool {
+	return t.SimulatedPrices && !slices.ContainsFunc(t.Sources, Source.IsReal)
+}
+
+// hasCurrentPrice reports whether a tick has a price to act on, which is no older than priceLife. The owner's
+// oracle.maxAge could be much longer.
+func (a *Auditor) hasCurrentPrice(t *tickRecord, r reading) bool {
+	if r.Bid.positive() && a.terms.Mode != paper {
+		return true
+	}
+	recent := func(q quote) bool { return q.hasPrice() && r.MS-q.Pub <= priceLife.Milliseconds() }
+	return slices.ContainsFunc(r.Quotes, recent) &&
+		(t.Facts.Fresh.OK || t.Facts.ExitQuorum || r.Bid.positive() || a.settings.market(r).positive())
 }
 
 // passTime judges the time up to a record that has yet to be booked.
@@ -123,7 +157,7 @@ func (a *Auditor) passTime(rec *ledger.Record) {
 	silence := a.longestSilence()
 	restarted := rec.Kind == ledger.KindBoot
 	switch {
-	case silence > priceLife && !a.terms.SimulatedPrices:
+	case silence > priceLife && !a.terms.movesOnlyAtTicks():
 		if !e.stopped {
 			e.unknown = joined(e.unknown, Span{e.whole.ToMS, min(now, e.whole.ToMS+silence.Milliseconds())})
 		}
@@ -149,14 +183,15 @@ func (a *Auditor) noteWatch(rec *ledger.Record, watched bool) {
 
 // confirmStop notes that an open stop order was still at the exchange at the time of a record.
 func (a *Auditor) confirmStop(rec *ledger.Record) {
-	if o := a.own.Open; o.rests() && !o.lowered {
+	if o := a.own.Open; o.rests() && !o.edited {
 		o.confirmedMS = rec.UnixMilli
 	}
 }
 
 // noteSellOutcome notes for how long the sell order o has guarded the position.
 func (a *Auditor) noteSellOutcome(rec *ledger.Record, o *order, out *outcomeRecord) {
-	o.lowered = o.lowered || out.Edited.positive() && out.Edited.below(o.Trigger)
+	belowLimit := func(f fill) bool { return f.Px.below(o.Limit) }
+	o.edited = o.edited || out.Edited.positive() || slices.ContainsFunc(out.Fills, belowLimit)
 	if out.Result == "pending" {
 		a.confirmStop(rec)
 	}
@@ -165,8 +200,8 @@ func (a *Auditor) noteSellOutcome(rec *ledger.Record, o *order, out *outcomeReco
 	}
 	until := o.confirmedMS
 	cancelled := o.Trigger.positive() && (out.Result == "cancelled" || out.Result == "partial")
-	if asPlanned := out.Result == "filled" || cancelled && !out.External; asPlanned && out.Resolution == nil &&
-		!o.lowered {
+	asPlanned := out.Result == "filled" || cancelled && !out.External
+	if asPlanned && out.Resolution == nil && !o.edited {
 		until = rec.UnixMilli
 	}
 	if cancelled && out.VenueMS > 0 { // The daemon may have learned of the cancel much later.

@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
@@ -143,10 +144,25 @@ func TestUnwatchedTime(t *testing.T) {
 			text: `"result":"cancelled"`, replacement: `"result":"not-found"`},
 		{name: "a cancel that the agent takes for its own", patch: exchangeStop, live: true, act: cancelAndSitOut,
 			text: `"external":true,`, want: minutes{40, 40, 0}},
-		{name: "a lowered stop", patch: exchangeStop, live: true, act: cancelAndSitOut, want: minutes{60, 60, 0},
-			text: `"external":true,`, replacement: `"edited":"50",`},
-		{name: "a raised stop", patch: exchangeStop, live: true, act: cancelAndSitOut, want: minutes{40, 40, 0},
-			text: `"external":true,`, replacement: `"edited":"98",`},
+		{name: "an edited stop", patch: exchangeStop, live: true, act: cancelAndSitOut, want: minutes{60, 60, 0},
+			text: `"external":true,`, replacement: `"edited":"97",`},
+		{name: "a short freeze between short ticks", patch: "tick: {interval: 1s}", want: minutes{2, 2, 0},
+			act: func(a *agenttest.Agent, _ owner) {
+				a.Clock.Advance(2 * time.Minute)
+				a.Tick(1)
+			}},
+		{name: "a frozen source whose age is allowed", patch: "oracle: {maxAge: 1h}", want: minutes{17, 17, 0},
+			act: func(a *agenttest.Agent, _ owner) {
+				frozen := a.Clock.Now().UnixMilli()
+				a.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
+					q := guard.Quote{Source: "s", Price: 100 * fixed.One, Published: frozen, Received: ms}
+					return []guard.Quote{q, q, q}
+				}
+				for range 2 {
+					a.Idle(10 * time.Minute)
+					a.Tick(1)
+				}
+			}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			a, m := dailyHolder(t, c.patch)
@@ -207,7 +223,24 @@ func TestSimulatedPricesLastUntilTheNextTick(t *testing.T) {
 	passDay(a)
 	a.Stop()
 	startAfter(a, time.Hour)
-	expectUnwatched(t, replaced(a.Records(), `"mode":"paper"`, `"mode":"paper","prices":"simulated"`), minutes{60, 60, 0})
+	records := replaced(a.Records(), `"mode":"paper"`, `"mode":"paper","prices":"simulated"`)
+	expectUnwatched(t, records, minutes{60, 60, 0})
+	oneReal := replaced(records, `"simulated-1","kind":"simulated"`, `"simulated-1","kind":"http"`)
+	expectUnwatched(t, oneReal, minutes{1440, 1500, 0})
+}
+
+func TestWorstHourAddsUpShortBreaks(t *testing.T) {
+	a, _ := dailyHolder(t)
+	for _, running := range []time.Duration{time.Minute, 57 * time.Minute, time.Minute, time.Hour} {
+		a.Stop()
+		startAfter(a, 2*time.Minute)
+		a.Idle(running)
+	}
+	got, err := run(a.Records())
+	a.Must(err)
+	if w := got.Unwatched; w.WorstHourMS != 240_000 || w.TotalMS != 480_000 {
+		t.Errorf("want four minutes in the worst hour and eight in all, got %+v", w)
+	}
 }
 
 func TestDayOfStopChecksAddsLittleToTheLedger(t *testing.T) {

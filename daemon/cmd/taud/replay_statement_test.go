@@ -69,7 +69,7 @@ func TestReplayAuditsTheLedgerOfEachRelease(t *testing.T) {
 		}
 		expectAudit(t, fmt.Sprintf("../../loop/testdata/rules-%d", version), exitGood,
 			"audited 5 orders", "; bundled specs\ntrades    1 closed\nresult    -1.20 realized", "\nfees      0.299,",
-			"\nThe audit passed: the money in 30 records adds up, "+decisions+". These are paper trades")
+			"\nThe audit passed: the money in 30 records adds up, "+decisions+". The records end at")
 	}
 }
 
@@ -90,11 +90,11 @@ func TestStatementShowsAnOpenPosition(t *testing.T) {
 			"open loss 14.10 USD at worst, at a price of 86 USD in record …\n"+
 			"unwatched never: …\n"+
 			"position  1 ETH that cost 100.10 USD; -14.10 USD unrealized at the last recorded price, 86 USD (…)\n"+
-			"The audit passed: the money in … records adds up, and every decision replays. These are paper trades, …\n")
+			"The audit passed: the money in … records adds up, and every decision replays. … These are paper trades, …\n")
 	_, out, _ := runCLI(t, "replay", a.Dir, "--json")
 	for _, want := range []string{
 		`"unrealized":"-14.1"`, `"warnings":[]`, `"not_replayed":0`, `"stop_loss_bps":2000`, `"paper":true`,
-		`"lost":"14.1"`, `"trades":0`, `"unwatched":{"total_ms":0,"unknown_ms":0}`, `"name":"simulated-1"`,
+		`"lost":"14.1"`, `"trades":0`, `"unwatched":{"total_ms":0,`, `"name":"simulated-1"`,
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("want %s, got %s", want, out)

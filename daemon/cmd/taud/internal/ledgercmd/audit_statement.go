@@ -91,8 +91,10 @@ func printPeriod(row func(label, format string, args ...any), t *audit.TermsPeri
 }
 
 func describeSources(t *audit.Terms) string {
+	limits := fmt.Sprintf("; a quorum of %d within %s, at most %s old", t.Quorum, percent(t.ToleranceBps),
+		time.Duration(t.MaxPriceAgeMS)*time.Millisecond)
 	if len(t.Sources) == 0 {
-		return "unknown price sources, because releases before 0.7.0 did not record their names"
+		return "unknown price sources, because releases before 0.7.0 did not record their names" + limits
 	}
 	var each []string
 	for _, s := range t.Sources {
@@ -103,12 +105,12 @@ func describeSources(t *audit.Terms) string {
 		switch {
 		case s.Host != "":
 			text += " at " + quoted(s.Host)
-		case s.Kind != "simulated" && s.Kind != "replay":
+		case s.IsReal():
 			text += " at a URL in a Secret"
 		}
 		each = append(each, quoted(s.Name)+" ("+text+")")
 	}
-	return "prices from " + strings.Join(each, ", ")
+	return "prices from " + strings.Join(each, ", ") + limits
 }
 
 func describeAgent(t *audit.Terms) string {
@@ -234,8 +236,15 @@ func describeOpenLoss(u explain.Units, l *audit.OpenLoss) string {
 func describeUnwatched(w *audit.Unwatched) string {
 	var parts []string
 	if w.TotalMS > 0 {
-		parts = append(parts, fmt.Sprintf("%s at the longest, %s", length(w.Longest.MS()), dates(w.Longest)),
-			fmt.Sprintf("%s in all, %s", length(w.TotalMS), dates(w.Within)))
+		parts = append(parts, fmt.Sprintf("%s at the longest, from %s to %s",
+			length(w.Longest.MS()), minute(w.Longest.FromMS), minute(w.Longest.ToMS)))
+	}
+	switch {
+	case w.TotalMS > w.Longest.MS():
+		parts = append(parts, fmt.Sprintf("%s in all, at several times between %s and %s",
+			length(w.TotalMS), minute(w.Within.FromMS), minute(w.Within.ToMS)))
+	case w.TotalMS > 0:
+		parts = append(parts, length(w.TotalMS)+" in all")
 	}
 	if w.UnknownMS > 0 {
 		parts = append(parts, "unknown for "+length(w.UnknownMS)+
@@ -293,8 +302,6 @@ func describePrice(u explain.Units, p *audit.Price) string {
 }
 
 func record(at audit.Moment) string { return fmt.Sprintf("record %d of %s", at.Seq, minute(at.MS)) }
-
-func dates(s audit.Span) string { return "from " + minute(s.FromMS) + " to " + minute(s.ToMS) }
 
 func length(ms int64) string { return wholeSeconds(time.Duration(ms) * time.Millisecond).String() }
 

@@ -33,7 +33,8 @@ type verdict struct {
 	// Paper is true if any fills were simulated, or were made with the play money of an exchange's sandbox.
 	Paper bool `json:"paper"`
 
-	watchUnknown bool
+	// remarks are further sentences for the last line.
+	remarks []string
 }
 
 // verdictOn returns the conclusion from a replay.
@@ -50,14 +51,21 @@ func verdictOn(r *replay.Result) verdict {
 	editedWhileOpen := func(p audit.TermsPeriod) bool { return p.PositionOpen }
 	v.Paper = slices.ContainsFunc(m.Periods, func(p audit.TermsPeriod) bool { return p.Mode != "live" })
 	unwatched := cmp.Or(m.Unwatched, &audit.Unwatched{})
-	v.watchUnknown = unwatched.UnknownMS >= audit.UnwatchedLimit.Milliseconds()
-	longest := unwatched.Longest.MS()
+	if unwatched.UnknownMS >= audit.UnwatchedLimit.Milliseconds() {
+		v.remarks = append(v.remarks, "Whether its positions were always watched is unknown.")
+	}
+	if n := len(m.Periods); m.Position != nil && n > 0 {
+		v.remarks = append(v.remarks, "The records end at "+minute(m.Periods[n-1].LastMS)+" with an open position.")
+	}
+	if v.Paper {
+		v.remarks = append(v.remarks, "These are paper trades, without real money.")
+	}
 	for _, c := range []struct {
 		applies bool
 		warning string
 	}{
 		{len(m.Exceeded) > 0, "a loss exceeded its limit"},
-		{longest >= audit.UnwatchedLimit.Milliseconds(), "a position was unwatched for " + length(longest)},
+		{unwatched.WorstHourMS >= audit.UnwatchedLimit.Milliseconds(), unwatchedWarning(unwatched)},
 		{len(m.DrawdownReleases) > 0, "the owner released the drawdown limit"},
 		{slices.ContainsFunc(m.Periods, editedWhileOpen), "the price sources were edited while a position was open"},
 		{slices.ContainsFunc(m.Periods, isLooser), "the terms became looser"},
@@ -74,6 +82,14 @@ func verdictOn(r *replay.Result) verdict {
 		}
 	}
 	return v
+}
+
+func unwatchedWarning(w *audit.Unwatched) string {
+	duration := length(w.Longest.MS())
+	if w.Longest.MS() < audit.UnwatchedLimit.Milliseconds() {
+		duration = length(w.WorstHourMS) + " within one hour"
+	}
+	return "a position was unwatched for " + duration + ", with neither a current price nor a resting stop order"
 }
 
 func isUnusualFill(s audit.Statement) bool { return s.Kind == audit.UnusualFill }
@@ -106,12 +122,7 @@ func (v *verdict) print(p *terminal.Printer, shown string) error {
 	if v.NotReplayed > 0 {
 		replayed = fmt.Sprintf(", but the decisions of %d records were not replayed.", v.NotReplayed)
 	}
-	if v.watchUnknown {
-		replayed += " Whether its positions were always watched is unknown."
-	}
-	if v.Paper {
-		replayed += " These are paper trades, without real money."
-	}
+	replayed = strings.Join(append([]string{replayed}, v.remarks...), " ")
 	if len(v.Warnings) == 0 {
 		p.Linef("The audit passed: %s%s", shown, replayed)
 	} else {

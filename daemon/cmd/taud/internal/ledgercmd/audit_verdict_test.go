@@ -81,7 +81,14 @@ func TestLastLineNamesWhatLimitsTheResult(t *testing.T) {
 	edited.SourcesEdited = true
 	editedWhileOpen := edited
 	editedWhileOpen.PositionOpen = true
-	const passed, warning = "The audit passed: it adds up, and every decision replays.", "The audit passed with a warning: "
+	gaps := func(longestMS, hourMS int64) audit.Report {
+		return audit.Report{
+			Unwatched: &audit.Unwatched{Longest: audit.Span{ToMS: longestMS}, WorstHourMS: hourMS, TotalMS: 900_000},
+		}
+	}
+	const passed = "The audit passed: it adds up, and every decision replays."
+	const warning = "The audit passed with a warning: "
+	const meaning = ", with neither a current price nor a resting stop order"
 	const rest = ". It adds up, and every decision replays."
 	for _, c := range []struct {
 		name   string
@@ -92,10 +99,12 @@ func TestLastLineNamesWhatLimitsTheResult(t *testing.T) {
 		{"nothing", live, audit.Report{}, passed},
 		{"paper", audit.TermsPeriod{Terms: audit.Terms{Mode: "paper"}}, audit.Report{},
 			passed + " These are paper trades, without real money."},
-		{"many short gaps", live,
-			audit.Report{Unwatched: &audit.Unwatched{Longest: audit.Span{ToMS: 299_999}, TotalMS: 900_000}}, passed},
-		{"a long gap", live, audit.Report{Unwatched: &audit.Unwatched{Longest: audit.Span{ToMS: 300_000}}},
-			warning + "a position was unwatched for 5m0s" + rest},
+		{"short gaps far apart", live, gaps(299_999, 299_999), passed},
+		{"short gaps in a row", live, gaps(100_000, 300_000),
+			warning + "a position was unwatched for 5m0s within one hour" + meaning + rest},
+		{"a long gap", live, gaps(300_000, 300_000), warning + "a position was unwatched for 5m0s" + meaning + rest},
+		{"an open position", live, audit.Report{Position: &audit.Position{}},
+			passed + " The records end at 1970-01-01 00:00 UTC with an open position."},
 		{"an older release", live, audit.Report{Unwatched: &audit.Unwatched{UnknownMS: 300_000}},
 			passed + " Whether its positions were always watched is unknown."},
 		{"a release", live, audit.Report{DrawdownReleases: []audit.Moment{{}}},
@@ -133,7 +142,7 @@ func TestSilentArchiveWarnsOnlyWithAPosition(t *testing.T) {
 
 func TestStatementDatesTheUnwatchedTimeAndNamesTheSources(t *testing.T) {
 	const hour = 3_600_000
-	terms := audit.Terms{Sources: []audit.Source{
+	terms := audit.Terms{Quorum: 2, ToleranceBps: 50, MaxPriceAgeMS: 60_000, Sources: []audit.Source{
 		{Name: "kraken", Kind: "http", Host: "127.0.0.1:8000"},
 		{Name: "a (exchange), b", Kind: "chainlink", Feed: "0xAB"},
 		{Name: "old", Kind: "replay", Feed: "sp500-daily"},
@@ -153,12 +162,12 @@ func TestStatementDatesTheUnwatchedTimeAndNamesTheSources(t *testing.T) {
 	for _, want := range []string{
 		"unknown price sources, because",
 		`prices from kraken (http at 127.0.0.1:8000), "a (exchange), b" (chainlink 0xAB at a URL in a Secret), ` +
-			"old (replay sp500-daily)\n",
+			"old (replay sp500-daily); a quorum of 2 within 0.5 %, at most 1m0s old\n",
 		"edited    record 5 of 1970-01-01 01:00 UTC: the owner changed the price sources while no position was open\n",
 		"trades    6 closed\n",
 		"open loss 274 at worst, at a price of 1,400 in record 7 of 1970-01-01 01:00 UTC\n",
 		"unwatched 1h0m0s at the longest, from 1970-01-01 02:00 UTC to 1970-01-01 03:00 UTC; " +
-			"1h0m1s in all, from 1970-01-01 01:00 UTC to 1970-01-01 04:00 UTC; unknown for 1m0s, because",
+			"1h0m1s in all, at several times between 1970-01-01 01:00 UTC and 1970-01-01 04:00 UTC; unknown for 1m0s,",
 		"released  record 8 of 1970-01-01 01:00 UTC: the agent had reached its drawdown limit",
 	} {
 		if !strings.Contains(got.String(), want) {
