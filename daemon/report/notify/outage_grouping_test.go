@@ -57,8 +57,8 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 		"maintenance": {
 			[]fault{{"abc", "BalancesUnknown VenueUnreachable", 0, 360}, {"ab", "StopUnconfirmed", 15, 365},
 				{"b", "MarketClosed", 360, 400}},
-			[]string{"30 a problem BalancesUnknown", "30 c problem BalancesUnknown",
-				"360 c resolved BalancesUnknown", "400 a resolved BalancesUnknown"},
+			[]string{"55 a problem StopUnconfirmed", "90 c problem BalancesUnknown",
+				"360 c resolved BalancesUnknown", "400 a resolved StopUnconfirmed"},
 		},
 		"long candles": {
 			[]fault{{"b", "StopUnconfirmed", 0, 900}, {"b", "StalePrices", 300, 900}, {"a", "LateCandle", 600, 910}},
@@ -70,7 +70,8 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 			[]string{"0 a problem StalePrices", "200 a resolved StalePrices",
 				"300 a problem VenueUnavailable", "400 a resolved VenueUnavailable"},
 		},
-		"a wake": {[]fault{{"ab", "ClockStep", 0, 900}, {"ab", "StalePrices", 0, 25}}, nil},
+		"a few slow responses": {[]fault{{"a", "BalancesUnknown VenueUnreachable", 0, 85}}, nil},
+		"a wake":               {[]fault{{"ab", "ClockStep", 0, 900}, {"ab", "StalePrices", 0, 25}}, nil},
 		"two in a row": {
 			[]fault{{"ab", "StalePrices", 0, 60}, {"ab", "StalePrices", 120, 180}},
 			[]string{"30 a problem StalePrices", "60 a resolved StalePrices",
@@ -87,7 +88,7 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 		"graver problems": {
 			[]fault{{"ab", "VenueUnreachable", 0, 999}, {"b", "Quarantined", 50, 999}, {"b", "DiskLow", 100, 999},
 				{"ab", "StopUnconfirmed", 200, 999}, {"b", "ExitPending", 300, 999}},
-			[]string{"30 a problem VenueUnreachable", "50 b problem Quarantined", "130 b problem DiskLow",
+			[]string{"50 b problem Quarantined", "90 a problem VenueUnreachable", "130 b problem DiskLow",
 				"240 a problem StopUnconfirmed", "330 b problem ExitPending"},
 		},
 		"no all-clear during an exit": {
