@@ -12,7 +12,7 @@ builds:
     goarch: [amd64, arm64]
     goamd64: [v1]
     goarm64: [v8.0]
-    ldflags: ["-s -w -X main.version={{ .Tag }}"]
+    ldflags: ["-s -w -X github.com/taudaemon/taudaemon/api/version.tag={{ .Tag }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
   - {<<: *program, id: kubectl-tau, binary: kubectl-tau, main: ./controllers/cmd/kubectl-tau}
   # The operator runs only in its image.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/api/version"
 	"github.com/taudaemon/taudaemon/daemon/sys/usage"
 )
 
@@ -97,7 +98,7 @@ func TestHelpAndVersion(t *testing.T) {
 	for line, want := range map[string]string{
 		"":              "First steps",
 		"ledger":        "rotate-key",
-		"--version":     "taud dev",
+		"--version":     "taud v" + version.Release + "+source",
 		"help backtest": "--from",
 	} {
 		code, stdout, stderr := runCLI(t, append([]string{}, strings.Fields(line)...)...)

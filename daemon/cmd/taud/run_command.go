@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/api/version"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
@@ -19,7 +20,7 @@ import (
 
 func runCommand() *cobra.Command {
 	var a cli.AgentFlags
-	o := agent.Options{Version: fullVersion(), Warnings: check.Warnings, Lease: leaseFromEnv}
+	o := agent.Options{Version: version.String(), Warnings: check.Warnings, Lease: leaseFromEnv}
 	c := &cobra.Command{
 		Use: "run", Short: "Run the agents of a file until you stop them", Args: cli.NoProgram(cobra.NoArgs),
 		Long: "Run the agents of a file until Ctrl-C, SIGTERM or a closed terminal.\n" +

@@ -1,0 +1,39 @@
+package version
+
+import (
+	"os"
+	"runtime/debug"
+	"strings"
+	"testing"
+)
+
+func TestVersionOfEachKindOfBuild(t *testing.T) {
+	module := func(version, sum string) *debug.BuildInfo {
+		return &debug.BuildInfo{Main: debug.Module{Version: version, Sum: sum}}
+	}
+	for _, c := range []struct {
+		name, tag string
+		info      *debug.BuildInfo
+		want      string
+	}{
+		{"a release", "v1.2.3-rc.1", module("(devel)", ""), "v1.2.3-rc.1"},
+		{"go install", "", module("v1.2.3", "h1:x"), "v1.2.3"},
+		{"make build", "", module("(devel)", ""), "v" + Release + "+source"},
+		{"go build in a clone without tags", "", module("v0.0.0-2027-abc", ""), "v" + Release + "+source"},
+		{"no build information", "", nil, "v" + Release + "+source"},
+	} {
+		if got := of(c.tag, c.info); got != c.want {
+			t.Errorf("%s: want %s, got %s", c.name, c.want, got)
+		}
+	}
+}
+
+func TestChartHasTheSameVersion(t *testing.T) {
+	chart, err := os.ReadFile("../../charts/taudaemon/Chart.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := "\nversion: " + Release + "\nappVersion: " + Release + "\n"; !strings.Contains(string(chart), want) {
+		t.Errorf("want %q in Chart.yaml, got\n%s", want, chart)
+	}
+}
