@@ -11,6 +11,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
@@ -36,7 +37,14 @@ func Run(ctx context.Context, m config.Machine, o agent.Options) error {
 		o.Load = func() (*config.Config, error) { return manifest.LoadToRun(o.Manifest, m) }
 		return agent.Run(ctx, o)
 	}
+	var dog watchdog
+	defer dog.start()() //nolint:contextcheck // It outlasts a request to stop.
 	p := newPlan(o.Manifest, m)
+	for _, member := range p.members {
+		if err := state.CheckUser(member.Config); err != nil {
+			return err
+		}
+	}
 	o.Text = p.text
 	if err := p.refusal(); err != nil {
 		announceFailedStart(ctx, p.orphans, err)
@@ -69,7 +77,7 @@ func Run(ctx context.Context, m config.Machine, o agent.Options) error {
 		own.Member = member
 		own.Load = func() (*config.Config, error) { return member.Config, nil }
 		running.Go(func() {
-			failures[i] = p.named(member, watch(ctx, own, log.WithValues("agent", member.Config.Name)))
+			failures[i] = p.named(member, watch(ctx, own, &dog, log.WithValues("agent", member.Config.Name)))
 		})
 	}
 	running.Wait()
@@ -110,9 +118,9 @@ func (p *plan) logSums(path string, m config.Machine, log logr.Logger) {
 	}
 }
 
-// watch runs one agent, and notifies the owner if it hangs. At shutdown it does not wait for such an
-// agent, because the others' positions are unprotected until the next process starts.
-func watch(ctx context.Context, o agent.Options, log logr.Logger) error {
+// watch runs one agent, and notifies the owner and systemd if it hangs. At shutdown it does not wait for such
+// an agent, because the others' positions are unprotected until the next process starts.
+func watch(ctx context.Context, o agent.Options, dog *watchdog, log logr.Logger) error {
 	run := task.Async(func() error { return agent.Run(ctx, o) })
 	look := time.NewTicker(watchInterval)
 	defer look.Stop()
@@ -121,6 +129,7 @@ func watch(ctx context.Context, o agent.Options, log logr.Logger) error {
 	for {
 		select {
 		case <-run.Done():
+			dog.note(announced, false)
 			return run.Wait()
 		case <-look.C:
 		}
@@ -135,12 +144,13 @@ func watch(ctx context.Context, o agent.Options, log logr.Logger) error {
 		if hung && !announced {
 			announceHang(ctx, o.Member, log)
 		}
+		dog.note(announced, hung)
 		announced = hung
 	}
 }
 
 func announceHang(ctx context.Context, m *agent.Member, log logr.Logger) {
-	logging.Warn(log, "the agent hangs, and will not sell at its stop; restart taud run")
+	logging.Warn(log, "the agent hangs, and will not sell at its stop; restart taud run, unless systemd does")
 	logPanic := func(p *task.PanicError) { log.Error(p, "the notification failed", "stack", p.Stack) }
 	n := notify.New(task.WithSupervisor(ctx, logPanic), m.Config, m.Notifications, log)
 	defer n.Close()

@@ -249,6 +249,7 @@ for n, line in enumerate(sys.stdin):
 func TestMistakeIsNamed(t *testing.T) {
 	for source, want := range map[string]string{
 		`input(); print('{"tick": 7}'); input()`:        "it wrote `{\"tick\": 7}` to standard output",
+		"import os\ninput()\nos.kill(os.getpid(), 9)":   "it was killed, which usually means that it ran out of memory",
 		"input()\nraise ValueError('no \x1b[31mprice')": "it exited: exit status 1: ValueError: no  [31mprice",
 		"if True print(1)":                              "SyntaxError: ",
 	} {

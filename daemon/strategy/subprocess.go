@@ -491,15 +491,42 @@ func environment() (env []string) {
 	return append(env, "PYTHONUNBUFFERED=1")
 }
 
+// exitTime is how long a program that has closed its output gets to exit, before it is killed.
+const exitTime = 100 * time.Millisecond
+
+// exitsWithin reports whether the program has exited, after waiting for at most that long.
+func (r *run) exitsWithin(limit time.Duration) bool {
+	select {
+	case err := <-r.exited:
+		r.exited <- err
+		return true
+	case <-time.After(limit):
+		return false
+	}
+}
+
+// wasKilled reports whether a program that has exited did so by SIGKILL, with which Linux frees memory.
+func (r *run) wasKilled() bool {
+	if r.cmd.ProcessState == nil {
+		return false
+	}
+	status, ok := r.cmd.ProcessState.Sys().(syscall.WaitStatus)
+	return ok && status.Signaled() && status.Signal() == syscall.SIGKILL
+}
+
 // stop kills the program and its process group. why describes what it did wrong; "" means that it
 // exited by itself.
 func (s *Exec) stop(log logr.Logger, why string) {
 	r := s.run
+	killed := why == "" && r.exitsWithin(exitTime) && r.wasKilled()
 	_ = syscall.Kill(-r.cmd.Process.Pid, syscall.SIGKILL) // a group that is gone is not an error
 	err := <-r.exited
 	// Nothing more is to be written or read.
 	_ = r.stdin.Close()
 	_ = unix.Close(r.stdout)
+	if killed {
+		why = "it was killed, which usually means that it ran out of memory"
+	}
 	if why == "" {
 		why = "it exited"
 		if err != nil {
@@ -531,11 +558,7 @@ func (s *Exec) Close() error {
 		return nil
 	}
 	_ = s.run.stdin.Close() // EOF: no more requests
-	select {
-	case err := <-s.run.exited:
-		s.run.exited <- err
-	case <-time.After(time.Second):
-	}
+	s.run.exitsWithin(time.Second)
 	s.stop(logging.Narrated(s.Log), "the daemon is shutting down")
 	return nil
 }

@@ -217,6 +217,9 @@ func (a *Agent) Hold() (release func(), err error) {
 // InUse returns the error for a state folder that another process has locked. It includes remedy
 // only if the daemon recorded in agent.json is still running. A rehearsal is not recorded there.
 func (a *Agent) InUse(remedy string) error {
+	if _, err := os.ReadDir(a.Dir); errors.Is(err, fs.ErrPermission) { // Running takes that for a lock too.
+		return a.closedFolder(err)
+	}
 	first := a.LastDaemon()
 	if first.PID == 0 || errors.Is(unix.Kill(first.PID, 0), unix.ESRCH) {
 		return fmt.Errorf("%s is already running, perhaps in a rehearsal or a container, which holds %s; "+

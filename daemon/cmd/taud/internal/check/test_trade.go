@@ -41,7 +41,7 @@ func checkTrade(
 	if !ok {
 		return fmt.Errorf("--trade: expected mode Live on kraken or binance, found the %s venue", c.Venue.Kind)
 	}
-	if err := checkNoDaemon(c); err != nil {
+	if err := errors.Join(state.CheckUser(c), checkNoDaemon(c)); err != nil {
 		return err
 	}
 	own := state.Of(c)

@@ -2,11 +2,13 @@ package ledgercmd
 
 import (
 	"encoding/json"
+	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
@@ -47,6 +49,9 @@ func restoreCommand() *cobra.Command {
 			"For an agent in a cluster, follow docs/reference/recovery-cases.md#restore-a-backup-in-a-cluster.",
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
+			if err := state.RefuseRoot(args[1], filepath.Dir(args[1])); err != nil {
+				return err
+			}
 			r, head, old, err := ledger.Replace(args[0], args[1], time.Now().UnixMilli(), progress(c.ErrOrStderr()))
 			if err != nil {
 				return cli.AsCheckFailure(err)

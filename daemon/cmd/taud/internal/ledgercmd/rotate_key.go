@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
@@ -17,6 +18,9 @@ func rotateKeyCommand() *cobra.Command {
 		Short: "Rotate a ledger's signing key, signing the new key with the old one; the daemon must be stopped",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
+			if err := state.RefuseRoot(args[0]); err != nil {
+				return err
+			}
 			before, after, err := ledger.RotateKey(args[0])
 			if err != nil {
 				return cli.AsCheckFailure(err)
