@@ -5,6 +5,7 @@ updates:
   - package-ecosystem: gomod
     directories: [/, /hack/cluster/parts, /hack/image, /hack/test/integration, /hack/tools, /hack/tools/*]
     schedule: {interval: weekly}
+    cooldown: {default-days: 7}
     groups:
       # Each version of controller-runtime compiles with only one version of Kubernetes' libraries.
       kubernetes:
@@ -15,12 +16,16 @@ updates:
   - package-ecosystem: npm
     directories: [/hack/test/integration/browser, /hack/test/integration/evm]
     schedule: {interval: monthly}
+    cooldown: {default-days: 7}
   - package-ecosystem: pip
     directory: /hack/site
     schedule: {interval: monthly}
+    cooldown: {default-days: 7}
   - package-ecosystem: docker
     directories: [/, /config/samples/strategies]
     schedule: {interval: monthly}
+    cooldown: {default-days: 7}
   - package-ecosystem: github-actions
     directory: /
     schedule: {interval: monthly}
+    cooldown: {default-days: 7}

@@ -2,7 +2,7 @@
 # The tests need root on Debian 12 and start a Kubernetes of their own. So they run in a privileged
 # container: on the runner's cgroups, and with a /var/lib that is no overlay.
 #
-# This file was checked with actionlint. It has not run on a hosted runner yet.
+# make lint checks this file with actionlint. It has not run on a hosted runner yet.
 name: ci
 on:
   push:
@@ -32,6 +32,10 @@ jobs:
           go-version: "1.26"
           check-latest: true
           cache: false
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+          generate-run-shell: false
       - name: govulncheck
         if: github.event_name == 'schedule'
         run: go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./...
@@ -42,9 +46,9 @@ jobs:
         run: |
           sudo modprobe --all overlay br_netfilter nf_tables
           docker run --rm --privileged --cgroupns=host --shm-size=1g --volume /var/lib --env TARGETS \
-            --volume "$PWD:/src" --workdir /src --volume "$(go env GOROOT):/usr/local/go:ro" debian:12 bash -ec '
+            --volume "$PWD:/src" --workdir /src --volume "$(go env GOROOT):/usr/local/go:ro" \
+            --volume "$(command -v micromamba):/usr/local/bin/micromamba:ro" debian:12 bash -ec '
               apt-get -qq update
-              apt-get -qq install -y --no-install-recommends ca-certificates git make python3-venv >/dev/null
-              python3 -m venv /opt/mkdocs && /opt/mkdocs/bin/pip -q install -r hack/site/requirements.txt
+              apt-get -qq install -y --no-install-recommends ca-certificates git make >/dev/null
               git config --global --add safe.directory /src
-              PATH=$PATH:/usr/local/go/bin:/opt/mkdocs/bin .ci/run $TARGETS'
+              PATH=$PATH:/usr/local/go/bin .ci/run $TARGETS'

@@ -2,7 +2,7 @@
 # tag's page, the images and the chart go to the repository's own container registry, and cosign signs
 # with this workflow's identity. Users verify that identity, so do not rename this file.
 #
-# This file was checked with actionlint, and has never run. docs/internals/releases.md lists the steps
+# make lint checks this file, but it has never run. docs/internals/releases.md lists the steps
 # that no test covers, and says how to require a reviewer or use another registry.
 name: release
 on:
@@ -29,6 +29,12 @@ jobs:
           go-version: "1.26"
           check-latest: true
           cache: false # nobody else may have written what is released
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+          generate-run-shell: false
+      - name: Install the emulator for the arm64 program
+        run: sudo apt-get -qq update && sudo apt-get -qq install -y --no-install-recommends qemu-user
       - name: Log in to the registry
         env:
           REGISTRY: ${{ vars.REGISTRY || format('ghcr.io/{0}', github.repository) }}

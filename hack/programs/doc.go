@@ -5,8 +5,8 @@
 // that has the whole set:
 //
 //  1. The folder in the set's variable, such as KUBEBUILDER_ASSETS, or a fitting version in PATH.
-//  2. The makers' own download, verified against the checksum that they publish.
-//  3. A pinned version from conda-forge, if micromamba is in PATH.
+//  2. A pinned version from conda-forge, if micromamba is in PATH, as it is in every CI.
+//  3. The makers' own download, verified against the checksum that they publish.
 //  4. A build from the pinned Go module, which takes minutes.
 //
 // What sources 2 to 4 bring is kept in taudaemon/programs in the user's cache folder. With

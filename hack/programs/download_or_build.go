@@ -35,11 +35,11 @@ type build struct {
 
 // sources returns the set's sources in the order in which they are tried.
 func (s *Set) sources() (all []source, err error) {
-	if s.downloads != nil {
-		all = append(all, source{"its download", s.downloads, s.fromDownloads})
-	}
 	if s.conda != nil {
 		all = append(all, source{"conda-forge", s.conda, s.fromConda})
+	}
+	if s.downloads != nil {
+		all = append(all, source{"its download", s.downloads, s.fromDownloads})
 	}
 	if s.build.module == "" {
 		return all, nil

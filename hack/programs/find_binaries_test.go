@@ -134,11 +134,11 @@ func TestFirstSourceThatWorksIsTaken(t *testing.T) {
 	}{
 		{"variable", func(*machine) {}},
 		{"path", func(m *machine) { m.t.Setenv("TOOL_FOLDER", "") }},
-		{"download", func(m *machine) { m.write(m.path, "tool", script("echo tool v1.8.9")) }},
-		{"conda", func(m *machine) {
+		{"conda", func(m *machine) { m.write(m.path, "tool", script("echo tool v1.8.9")) }},
+		{"download", func(m *machine) { m.write(m.path, "micromamba", script("exit 0")) }},
+		{"build", func(m *machine) {
 			m.files["/tool.tar.gz"] = archive(m.t, map[string]string{"tool": script("echo forged")})
 		}},
-		{"build", func(m *machine) { m.write(m.path, "micromamba", script("exit 0")) }},
 	}
 	for i, step := range steps {
 		t.Run(step.want, func(t *testing.T) {
@@ -151,28 +151,43 @@ func TestFirstSourceThatWorksIsTaken(t *testing.T) {
 	}
 }
 
+// Some sets come only from conda-forge, and no test may skip in CI.
+func TestHostedWorkflowsInstallMicromamba(t *testing.T) {
+	workflows, err := filepath.Glob("../../.github/workflows/*.yaml")
+	if err != nil || len(workflows) == 0 {
+		t.Fatalf("want workflows, got %v and %v", workflows, err)
+	}
+	for _, path := range workflows {
+		text, err := os.ReadFile(path)
+		must(t, err)
+		if !strings.Contains(string(text), "uses: mamba-org/setup-micromamba@") {
+			t.Errorf("%s: want a step that installs micromamba, got none", path)
+		}
+	}
+}
+
 func TestFailedSourcesAreReportedOnlyIfAllFail(t *testing.T) {
 	m := newMachine(t)
 	m.set.variable = ""
 	m.set.versionFlag = ""
 	m.set.build = build{}
-	clear(m.files)
+	m.write(m.path, "micromamba", script("echo no such package; exit 1"))
 	log, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
 	must(t, err)
 	stderr := os.Stderr
 	os.Stderr = log
 	t.Cleanup(func() { os.Stderr = stderr })
 
-	m.expect("conda")
+	m.expect("download")
 	must(t, log.Close())
 	logged, err := os.ReadFile(log.Name())
 	must(t, err)
-	if strings.Contains(string(logged), "404") {
-		t.Errorf("expected no word of the failed download, got %q", logged)
+	if strings.Contains(string(logged), "no such package") {
+		t.Errorf("expected no word of the failed source, got %q", logged)
 	}
 
-	m.set.conda = []string{"tool=1.11.0"}
-	m.write(m.path, "micromamba", script("echo no such package; exit 1"))
+	m.set.downloads[0].url += ".new"
+	clear(m.files)
 	_, err = m.set.Find(t.Context())
 	for _, cause := range []string{"404 Not Found", "no such package"} {
 		if err == nil || !strings.Contains(err.Error(), cause) {

@@ -109,8 +109,11 @@ var (
 	MinIO     = &Set{name: "minio", programs: []string{"minio"}, conda: []string{"minio-server=2025.01.20.14.49.07"}}
 )
 
+// Compose is Docker Compose, which the test of the compose file runs on Podman.
+var Compose = &Set{name: "compose", programs: []string{"docker-compose"}, conda: []string{"docker-compose=5.5.1"}}
+
 // All lists every set.
-var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, SeaweedFS, MinIO, ArgoCD, {
+var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, SeaweedFS, MinIO, ArgoCD, Compose, {
 	name: "golangci-lint", programs: []string{"golangci-lint"}, versionFlag: "version", oldest: "v2.12",
 	downloads: []download{
 		release("golangci/golangci-lint", "v2.12.2", "golangci-lint-2.12.2-"+platform+".tar.gz",
@@ -151,6 +154,11 @@ var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, 
 	// It is not written in Go, and its makers publish no checksums.
 	name: "shellcheck", programs: []string{"shellcheck"}, versionFlag: "--version", oldest: "v0.9",
 	conda: []string{"shellcheck=0.11.0"},
+}, {
+	name: "actionlint", programs: []string{"actionlint"}, versionFlag: "-version", oldest: "v1.7",
+	downloads: []download{release("rhysd/actionlint", "v1.7.12",
+		"actionlint_1.7.12_"+runtime.GOOS+"_"+runtime.GOARCH+".tar.gz", "actionlint_1.7.12_checksums.txt")},
+	conda: []string{"actionlint=1.7.12"},
 }, {
 	// A mkdocs in PATH needs the theme Material in its own Python environment.
 	name: "mkdocs", programs: []string{"mkdocs"}, versionFlag: "--version", oldest: "v1.6",
