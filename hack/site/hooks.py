@@ -1,8 +1,8 @@
 """MkDocs hooks that make a site of Markdown that was written to be read in the repository.
 
 The home page is README.md. The navigation is docs/README.md: a part for each "##" heading, a group
-for each "###" heading, and a page for each list item that begins with a link. The part "Internals" is
-left out of the navigation. Readers find its pages through "All pages" and through search.
+for each "###" heading, and a page for each list item that begins with a link. The pages in
+docs/internals have an index of their own. They are in neither the navigation nor the search, and only links lead there.
 
 A link may leave docs/. The repository has no public address, so the site gets a copy of the target
 below repository/: Markdown as a page, source code as a listing, and a folder as its README or a
@@ -65,17 +65,16 @@ def on_config(config):
     config.nav = [{"Home": "index.md"}]
     for part in index.split("\n## ")[1:]:
         title = part.partition("\n")[0]
-        if title == "Internals":
-            continue
         ungrouped, *groups = part.split("\n### ")
         sections = [{group.partition("\n")[0]: listed_pages(group)} for group in groups]
         config.nav.append({title: listed_pages(ungrouped) + sections})
     config.nav.append({"All pages": MOVED["docs/README.md"]})
 
     # MkDocs reports other unlisted pages itself, but not_in_nav exempts these.
-    for page in sorted((ROOT / "docs/internals").glob("*.md")):
-        if f"](internals/{page.name})" not in index:
-            log.warning("docs/README.md: expected a link to internals/%s, found none", page.name)
+    internals = ROOT / "docs/internals/README.md"
+    for page in sorted(internals.parent.glob("*.md")):
+        if page != internals and f"]({page.name})" not in internals.read_text("utf-8"):
+            log.warning("docs/internals/README.md: expected a link to %s, found none", page.name)
 
 
 def on_files(files, config):
@@ -95,6 +94,13 @@ def on_files(files, config):
         if path.endswith(".md"):
             file.content_string, targets = relink(path, known)
             todo += targets
+
+
+def on_page_markdown(markdown, page, **_):
+    """Keeps the pages for developers out of the search."""
+    if page.file.src_uri.startswith("internals/"):
+        page.meta["search"] = {"exclude": True}
+    return markdown
 
 
 def on_page_content(html, page, **_):
