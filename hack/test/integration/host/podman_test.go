@@ -12,7 +12,8 @@ import (
 )
 
 // startPodman returns a shell whose Podman keeps everything in $WORK. Its image localhost/debian is a minimal
-// Debian with Python, so that no test needs a registry.
+// Debian with Python, so that no test needs a registry. It uses runc, because crun refuses some
+// layouts of cgroups.
 func startPodman(t *testing.T) shell {
 	tier.Full(t)
 	tier.Program(t, "podman")
@@ -24,7 +25,8 @@ func startPodman(t *testing.T) shell {
 	t.Cleanup(func() { s.try(`podman rm --all --force --time 0; umount "$WORK/storage/overlay"`) })
 	s.run(`printf '[storage]\ndriver="overlay"\ngraphroot="%s"\nrunroot="%s"\n' $WORK/storage $WORK/run >storage.conf
 		printf '[containers]\nnetns="host"\ndefault_ulimits=[]\n[engine]\ncgroup_manager="cgroupfs"\n' >containers.conf
-		printf 'events_logger="file"\nruntime="crun"\n' >>containers.conf
+		runc=$("$ROOT/hack/go" run ./hack/programs/find runc)/runc
+		printf 'events_logger="file"\nruntime="%s"\n' "$runc" >>containers.conf
 		debootstrap --variant=minbase --include=python3,ca-certificates bookworm debian
 		tar -cC debian . | podman import - localhost/debian`)
 	return s
