@@ -70,7 +70,7 @@ func AnnounceFailedStart(ctx context.Context, c *config.Config, shared *notify.S
 		return
 	}
 	n := notify.New(ctx, c, shared, log)
-	defer n.Close()
+	defer n.Close() //nolint:contextcheck // It has a time limit of its own.
 	if unreadable == nil && !ledger.Provisional(c.Paths.LedgerDir) {
 		n.Resume(&head.State, false)
 	}

@@ -18,7 +18,9 @@ type StopCheck struct {
 // older price current, whatever oracle.maxAge allows.
 func (r Reading) HasRecentQuote() bool {
 	const recentMS = 4 * 60_000
-	return slices.ContainsFunc(r.Quotes, func(q guard.Quote) bool { return q.Err == "" && r.MS-q.Published <= recentMS })
+	return slices.ContainsFunc(r.Quotes, func(q guard.Quote) bool {
+		return q.Err == "" && r.MS-q.Published <= recentMS
+	})
 }
 
 // Keeps reports whether a position is held, and may be kept at the price of that stop check.

@@ -42,8 +42,9 @@ func TestSourceFaultsNameEachSource(t *testing.T) {
 			unquoted: "source b failed",
 		},
 		{
-			quotes:   []guard.Quote{fails("a", "unauthorized: the reply was HTTP 401")},
-			want:     "source a failed: the reply was HTTP 401; check the source's key, which is missing, wrong or expired",
+			quotes: []guard.Quote{fails("a", "unauthorized: the reply was HTTP 401")},
+			want: "source a failed: the reply was HTTP 401; " +
+				"check the source's key, which is missing, wrong or expired",
 			unquoted: "source a failed; check the source's key, which is missing, wrong or expired",
 		},
 	} {

@@ -153,7 +153,7 @@ func announceHang(ctx context.Context, m *agent.Member, log logr.Logger) {
 	logging.Warn(log, "the agent hangs, and will not sell at its stop; restart taud run, unless systemd does")
 	logPanic := func(p *task.PanicError) { log.Error(p, "the notification failed", "stack", p.Stack) }
 	n := notify.New(task.WithSupervisor(ctx, logPanic), m.Config, m.Notifications, log)
-	defer n.Close()
+	defer n.Close() //nolint:contextcheck // It has a time limit of its own.
 	n.Hung()
 }
 

@@ -24,7 +24,8 @@ func TestFailedSourceBecomesAProblemOnceItHasLasted(t *testing.T) {
 			{0, refusal, false}, {5 * time.Minute, refusal, true}, {6 * time.Minute, outage, true},
 		},
 		"each source has its own time": {
-			{0, refusal, false}, {time.Hour, refusal, true}, {2 * time.Hour, other, false}, {7 * time.Hour, refusal, false},
+			{0, refusal, false}, {time.Hour, refusal, true},
+			{2 * time.Hour, other, false}, {7 * time.Hour, refusal, false},
 		},
 	} {
 		var s sourceStates

@@ -198,6 +198,7 @@ func TestFailedSourcesAreReportedOnlyIfAllFail(t *testing.T) {
 
 func TestCacheIsUsedUntilThePinChanges(t *testing.T) {
 	m := newMachine(t)
+	m.set.conda = nil
 	m.set.variable = ""
 	m.set.versionFlag = ""
 	m.expect("download")

@@ -90,7 +90,7 @@ func TestStatementShowsAnOpenPosition(t *testing.T) {
 			"open loss 14.10 USD at worst, at a price of 86 USD in record …\n"+
 			"unwatched never: …\n"+
 			"position  1 ETH that cost 100.10 USD; -14.10 USD unrealized at the last recorded price, 86 USD (…)\n"+
-			"The audit passed: the money in … records adds up, and every decision replays. … These are paper trades, …\n")
+			"The audit passed: the money in … records adds up, and every decision replays. … These are paper …\n")
 	_, out, _ := runCLI(t, "replay", a.Dir, "--json")
 	for _, want := range []string{
 		`"unrealized":"-14.1"`, `"warnings":[]`, `"not_replayed":0`, `"stop_loss_bps":2000`, `"paper":true`,

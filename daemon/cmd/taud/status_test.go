@@ -120,7 +120,8 @@ func TestStatusNamesAFailedSourceOnce(t *testing.T) {
 	const faults = "source coinbase has failed since 2 Mar 12:47 UTC: the reply was HTTP 503"
 	s := &report.Status{
 		Report: &v1alpha1.Report{
-			Phase: v1alpha1.PhaseRunning, Healthy: true, OracleFresh: true, Sources: v1alpha1.SourcesReport{Faults: faults},
+			Phase: v1alpha1.PhaseRunning, Healthy: true, OracleFresh: true,
+			Sources: v1alpha1.SourcesReport{Faults: faults},
 		},
 		Sources:     []report.Source{{Name: "coinbase"}, {Name: "kraken", OK: true}},
 		StreamsDown: []string{"coinbase", "kraken"},

@@ -52,7 +52,9 @@ func PricesOf(s *v1alpha1.TauDaemonSpec) v1alpha1.PriceKind {
 
 // HasReplay reports whether a price source plays recorded prices.
 func HasReplay(s *v1alpha1.TauDaemonSpec) bool {
-	return slices.ContainsFunc(s.Oracle.Sources, func(source v1alpha1.OracleSource) bool { return source.Replay != nil })
+	return slices.ContainsFunc(s.Oracle.Sources, func(source v1alpha1.OracleSource) bool {
+		return source.Replay != nil
+	})
 }
 
 // Folder returns the mode and market as the name of a folder, such as paper-ETH-USD. A market is in

@@ -104,8 +104,9 @@ func TestVerdictIsAnAlarmOnlyIfTheUserMustAct(t *testing.T) {
 
 func TestOutageShowsBeforeTheNextTick(t *testing.T) {
 	r := &v1alpha1.Report{
-		Phase: v1alpha1.PhaseRunning, Healthy: true, OracleFresh: true, OutagePlan: "the agent sells the position at once",
-		Position: v1alpha1.PositionReport{Quantity: "1"},
+		Phase: v1alpha1.PhaseRunning, Healthy: true, OracleFresh: true,
+		OutagePlan: "the agent sells the position at once",
+		Position:   v1alpha1.PositionReport{Quantity: "1"},
 	}
 	if got := status.Judge(&status.Situation{Report: r}); !got.MustAct() || !strings.Contains(got.Text, "sells") {
 		t.Errorf("want an alarm that announces the sale, got %+v", got)

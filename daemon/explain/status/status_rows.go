@@ -93,7 +93,9 @@ func (a *Agent) Judge(s *Situation) {
 	a.Told = s.Told()
 	a.Problems = FurtherProblems(s)
 	isCause := a.Verdict.MustAct() && slices.Contains(a.Told, string(reason.StalePrices))
-	isProblem := slices.ContainsFunc(s.problems(), func(p v1alpha1.Problem) bool { return fault.Of(p.Code).NamesSources })
+	isProblem := slices.ContainsFunc(s.problems(), func(p v1alpha1.Problem) bool {
+		return fault.Of(p.Code).NamesSources
+	})
 	if s.Report != nil && s.NotReady.Code == "" && !isCause && !isProblem {
 		a.SourceFaults = s.Report.Sources.Faults
 	}

@@ -219,7 +219,9 @@ func TestTokenThatWasReplacedIsTakenUp(t *testing.T) {
 		MaxConfidenceBps: 50,
 		TokenFile:        credential.File(path),
 	})
-	for _, c := range []struct{ token, want string }{{"first", "unauthorized: the reply was HTTP 401"}, {"second", ""}} {
+	for _, c := range []struct{ token, want string }{
+		{"first", "unauthorized: the reply was HTTP 401"}, {"second", ""},
+	} {
 		if err := os.WriteFile(path, []byte(c.token), 0o600); err != nil {
 			t.Fatal(err)
 		}

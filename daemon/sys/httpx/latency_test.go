@@ -24,7 +24,9 @@ func TestLatencyCountsResponsesThatNobodyWaitedFor(t *testing.T) {
 		"slow": {
 			1000 * ms, time.Minute, result{true, 1, Latency{Slow: true, Response: 1000 * ms, Rare: true}},
 		},
-		"given up":                  {10_000 * ms, 1000 * ms, result{true, 1, Latency{Slow: true, Response: 10 * time.Second}}},
+		"given up": {
+			10_000 * ms, 1000 * ms, result{true, 1, Latency{Slow: true, Response: 10 * time.Second}},
+		},
 		"given up early":            {9900 * ms, 999 * ms, result{true, 1, Latency{}}},
 		"given up while connecting": {0, 50 * ms, result{}},
 		"given up before":           {0, 0, result{}},

@@ -84,8 +84,8 @@ func runCalmDay(t *testing.T, seed uint64, length time.Duration, maintained stri
 		w.quote()
 		w.start()
 		w.pass(time.Minute)
-		hours := time.Duration(seed) % (length / time.Hour)
-		c.watchUntil(midnight + hours*time.Hour + 10*time.Minute)
+		start := time.Duration(seed) * time.Hour % length
+		c.watchUntil(midnight + start + 10*time.Minute)
 		w.setMaintained(maintained)
 		c.watchUntil(dayTime() + sourceMaintenance)
 		w.setMaintained("")

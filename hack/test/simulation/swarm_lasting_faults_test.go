@@ -33,7 +33,9 @@ func drawLastingTrial(t *testing.T, seed uint64) trial {
 	r := rand.New(rand.NewPCG(seed, 15))
 	for other := (seed + 1) << 24; ; other++ {
 		c := drawTrial(t, other)
-		c.faults = slices.DeleteFunc(c.faults, func(f swarmFault) bool { return f.source == noSource && f.name != "fees" })
+		c.faults = slices.DeleteFunc(c.faults, func(f swarmFault) bool {
+			return f.source == noSource && f.name != "fees"
+		})
 		c.options = slices.DeleteFunc(c.options, func(o string) bool { return o == earlyFaults })
 		c.options = append(c.options, afterGrace)
 		interval := strings.Trim(c.value("tick.interval"), `"`)
@@ -152,7 +154,8 @@ func TestOneFailedSourceSellsOnlyWhereTheManifestSaysSo(t *testing.T) {
 		"kraken CS stay none wait" + oneDown + daemonStop:                             true,
 		"kraken CS stay none wait policy priceage" + oneDown:                          true,
 	} {
-		if v := runLine(t, line); v.sold != want || v.failure() != nil || !slices.Contains(v.judged, sellsOnlyForACause) {
+		v := runLine(t, line)
+		if v.sold != want || v.failure() != nil || !slices.Contains(v.judged, sellsOnlyForACause) {
 			t.Errorf("%s: want sold=%t, got %+v and the violations %v", line, want, v.outcome, v.violations)
 		}
 	}
