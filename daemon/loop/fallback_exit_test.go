@@ -26,7 +26,9 @@ import (
 // record is missing on the disk, or complete, or torn. Whatever is held then is sold by the
 // fallback exit, and the daemon halts. After a restart, at once or later, ledger and venue agree.
 func TestLedgerThatFailsAtAnyCommit(t *testing.T) {
-	whole := agenttest.New(t)
+	// The exit's limit dates from the last recorded tick, and these prices fall by over 3 % in one.
+	const spec = "risk: {emergencySlippageBps: 500}"
+	whole := agenttest.New(t, spec)
 	whole.Price = agenttest.Wave
 	whole.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 	whole.Start()
@@ -43,7 +45,7 @@ func TestLedgerThatFailsAtAnyCommit(t *testing.T) {
 		for _, way := range []string{"lost", "kept", "torn"} {
 			for _, later := range []time.Duration{0, 10 * time.Second} {
 				when := fmt.Sprintf("commit %d %s, restarted %v later", at, way, later)
-				r := agenttest.New(t)
+				r := agenttest.New(t, spec)
 				r.Price = agenttest.Wave
 				r.Disk = agenttest.Disk{FailAt: at, Kept: way == "kept"}
 				m := r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})

@@ -120,7 +120,7 @@ func TestMakeTryTellsOfALimitThatStopsTheFirstAgentLong(t *testing.T) {
 	story := varying.ReplaceAllString(screen.String(), "N")
 	_, quoted, _ := strings.Cut(readText(t, "../../../docs/start/quick-start.md"), "```text\n")
 	quoted, _, _ = strings.Cut(quoted, "\n```")
-	wanted := append(strings.Split(quoted, "\n"), "The dashboard is at", "on recorded prices", "Stopped.")
+	wanted := append(strings.Split(quoted, "\n"), "The dashboard is at", "on simulated prices", "Stopped.")
 	for _, want := range wanted {
 		if !strings.Contains(story, varying.ReplaceAllString(want, "N")) {
 			t.Errorf("expected %q, found:\n%s", want, &screen)

@@ -136,7 +136,8 @@ func TestTrialGetsTheEarlierURLFromTheOperator(t *testing.T) {
 func TestTrialFailsWithoutPricesLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
-	if got := trial(t, "http://127.0.0.1:1", ""); !strings.HasPrefix(got, "0 of 1 sources agree, not feed") {
+	got := trial(t, "http://127.0.0.1:1", "")
+	if !strings.HasPrefix(got, "0 of 1 sources agree") || !strings.Contains(got, "source feed failed") {
 		t.Errorf("expected a message that names the source, found %q", got)
 	}
 }
