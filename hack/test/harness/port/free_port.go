@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"sync/atomic"
 	"testing"
 )
 
@@ -21,11 +22,17 @@ func Free(t testing.TB) string {
 	return address
 }
 
+// The ports are tried in turn from a random one, so that a program that needs several never gets one twice.
+var (
+	firstPort = rand.Int64N(10_000)
+	tried     atomic.Int64
+)
+
 // Find is Free for a program that is not a test.
 func Find(ctx context.Context) (string, error) {
 	var err error
 	for range 100 {
-		address := fmt.Sprint("127.0.0.1:", 20_000+rand.IntN(10_000))
+		address := fmt.Sprint("127.0.0.1:", 20_000+(firstPort+tried.Add(1))%10_000)
 		var listener net.Listener
 		if listener, err = new(net.ListenConfig).Listen(ctx, "tcp", address); err == nil {
 			return address, listener.Close()
