@@ -4,7 +4,7 @@ package version
 import "runtime/debug"
 
 // Release is the version that this source belongs to. The Helm chart has the same one.
-const Release = "0.6.0"
+const Release = "0.7.0"
 
 // tag is set by the linker for a release.
 var tag string

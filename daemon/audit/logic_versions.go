@@ -12,8 +12,8 @@ import (
 // OldestVersion is the logic version of the release 0.4.0, and the oldest one that can be audited.
 const OldestVersion = 19
 
-// ReleasedVersions lists the logic version of each release: 0.4.0, 0.5.0 and 0.6.0.
-func ReleasedVersions() []int { return []int{OldestVersion, 23, 24} }
+// ReleasedVersions lists the logic version of each release: 0.4.0, 0.5.0, 0.6.0 and 0.7.0.
+func ReleasedVersions() []int { return []int{OldestVersion, 23, 24, 25} }
 
 // The logic versions from which these rules hold. Older records are not checked against them.
 const (

@@ -15,7 +15,7 @@ import (
 // report may panic, and its times must stay consistent.
 func FuzzRecord(f *testing.F) {
 	var records []*ledger.Record
-	for rec, err := range ledger.Scan("../loop/testdata/rules-24", 0) {
+	for rec, err := range ledger.Scan("../loop/testdata/rules-25", 0) {
 		if err != nil {
 			f.Fatal(err)
 		}

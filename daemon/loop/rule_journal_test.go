@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
@@ -26,7 +27,7 @@ func TestAnotherVersionFindsTheSameJournalAfterACrash(t *testing.T) {
 
 func TestJournalOfAnotherVersionIsCompleteOrSaysFromWhen(t *testing.T) {
 	a, _ := goldenAgent(t)
-	a.Must(os.CopyFS(a.Dir, os.DirFS(goldenDir(oldestRelease)))) // it has no snapshot
+	a.Must(os.CopyFS(a.Dir, os.DirFS(goldenDir(audit.OldestVersion)))) // it has no snapshot
 	r, err := replay.Head(a.Dir)
 	a.Must(err)
 	if got := r.State.Journal; len(got.Events) != 3 || got.Horizon.MS != 0 {
