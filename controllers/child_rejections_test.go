@@ -11,6 +11,8 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -137,5 +139,34 @@ func TestNoPodIsTriedOrReplacedWithoutItsNetworkPolicy(t *testing.T) {
 	w.expectStalled(plan.ReasonApplyRejected, "apply NetworkPolicy")
 	if w.trialPod() != nil || w.pod().DeletionTimestamp != nil {
 		t.Errorf("want no trial pod and the old pod, got %+v", w.condition(v1alpha1.ConditionUpToDate))
+	}
+}
+
+func TestOldScriptStaysWhileTheUpdateOfTheStrategyIsRejected(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.must(w.c.Create(w.ctx, w.script("one")))
+	w.running(withScript)
+	w.must(w.c.Update(w.ctx, w.script("two")))
+	w.r.Client = interceptor.NewClient(w.r.Client.(client.WithWatch), interceptor.Funcs{
+		Apply: func(
+			ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, a ...client.ApplyOption,
+		) error {
+			if set, ok := o.(*appsv1ac.StatefulSetApplyConfiguration); ok && *set.Name == strategyName {
+				return apierrors.NewBadRequest("denied by a webhook")
+			}
+			return c.Apply(ctx, o, a...)
+		},
+	})
+	w.after(plan.FilesRefresh)
+	w.endPod()
+	w.passes()
+	w.report(w.goodReport(w.startPod()))
+	w.passes()
+	w.passes()
+	w.expectStalled(plan.ReasonApplyRejected, "denied by a webhook")
+	mounted := w.strategySet().Spec.Template.Spec.Volumes[0].ConfigMap.Name
+	if got := w.configMaps()[mounted].Data["s.py"]; got != "one" {
+		t.Errorf("want the script that the strategy's next pod would mount, got %q", got)
 	}
 }

@@ -154,7 +154,8 @@ func (a *applier) roll(ctx context.Context) status.Result {
 // that finds everything up to date, because until then a daemon's or a strategy's pod may still be created
 // from the previous template.
 func (a *applier) prune(ctx context.Context) (done status.Result) {
-	if a.plan.Template == nil || a.before.Wrote || a.before.Err != nil || a.observed.Installing() {
+	unfinished := a.before.Wrote || a.before.Err != nil || a.before.OptionalRejected != ""
+	if a.plan.Template == nil || unfinished || a.observed.Installing() {
 		return done
 	}
 	stopped := a.observed.Pod == nil && a.plan.Replicas == 0
