@@ -90,7 +90,7 @@ func withoutFigures(status *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaemonStatus 
 	}
 	for i := range s.Conditions {
 		c := &s.Conditions[i]
-		// UpToDate's message has no figures. It names what a rollout waits for, which its reason does not.
+		// UpToDate's message names what a rollout waits for, which its reason does not.
 		if c.Type != v1alpha1.ConditionUpToDate {
 			c.Message = ""
 		}

@@ -111,7 +111,7 @@ func (u Units) Latest(t *core.Tick, first Block, notice string) Explanation {
 	case !namesBlock && (result.code != idle || first.Code == ""):
 		return u.describeTick(t, result)
 	case first.Code == "" && wantedBuy(t):
-		result.text = "it could not buy at that tick, but nothing blocks buys now"
+		result.text = withCode("it could not buy at that tick", result.cause) + ", but nothing blocks buys now"
 	case first.Code == "":
 		result.text = nothingHeld
 	case notice != "" && wantedBuy(t):

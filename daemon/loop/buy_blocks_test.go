@@ -104,3 +104,18 @@ func TestStopBetweenTicksIsReportedWithTheLimitThatItUsedUp(t *testing.T) {
 		}
 	}
 }
+
+// With daily ticks, this answer stands for a day.
+func TestWhyNamesTheEndedBlockThatCostASignal(t *testing.T) {
+	t.Parallel()
+	a := agenttest.New(t, "risk: {cooldownTicks: 3}")
+	a.Start()
+	var why string
+	a.Until("the last tick of a cooldown", 60, func() bool {
+		why = a.Report(v1alpha1.PhaseRunning).Decision
+		return strings.Contains(why, "nothing blocks buys now")
+	})
+	if !strings.Contains(why, "could not buy at that tick (Cooldown)") {
+		t.Errorf("want the cooldown as the cause, got %q", why)
+	}
+}

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
@@ -32,5 +34,20 @@ func TestQuarantineNamesItsFactsAndSaysWhenItsFaultIsOver(t *testing.T) {
 		if v := verdict(); !strings.HasPrefix(v.Text, step.text) || !strings.HasPrefix(v.Action, step.action) {
 			t.Errorf("with the price %q: want %q and %q, got %+v", step.price, step.text, step.action, v)
 		}
+	}
+}
+
+func TestFaultOfTheBinaryIsNotOverUntilARestartedDaemonHasSeenItWork(t *testing.T) {
+	r := agenttest.New(t, "quarantine: {release: Manual}")
+	kernel := config.Engine{Type: config.EngineTau, KernelOnly: true}
+	withDouble(r, kernel, time.Minute, "TAU_DOUBLE_FAULT", string(double.Die)+"@3")
+	r.Start()
+	r.Tick(4)
+	r.Stop()
+	withStartingDouble(r, kernel, time.Minute, "TAU_DOUBLE_START", "1m")
+	r.Start()
+	r.Tick(1)
+	if q := r.Report(v1alpha1.PhaseRunning).Quarantine; q.Reason != "NoVerdict" || q.FaultEndedMillis != 0 {
+		t.Errorf("want the quarantine NoVerdict without an end of its fault, got %+v", q)
 	}
 }

@@ -40,6 +40,7 @@ func (r *Reporter) noteFault(e *loop.TickEvent) {
 	switch {
 	case r.fault.FaultLasts || len(anomalies) > 0: // With another fault, the agent is not ready for a release.
 		r.fault.FaultEndedMillis = 0
+	case q.Reason == core.NoVerdict && e.EngineNeverWorked: // A Tau binary that is starting may yet fail again.
 	case r.fault.FaultEndedMillis == 0:
 		r.fault.FaultEndedMillis = e.Obs.MS
 	}
