@@ -18,7 +18,7 @@ type TickSpec struct {
 	// The default is 5s if the venue is an exchange, and 30s with venue.uniswapV2. It is also 30s
 	// if engine.tau has both protocol: File and runs: All. Otherwise the default is tick.interval,
 	// but at least 1s and at most 5s.
-	// +kubebuilder:validation:XValidation:rule="!self.contains('d') && duration(self) >= duration('10ms') && duration(self) <= duration('150s')",message="must be from 10ms to 150s: the Lease is at least four times as long, and at most 10m"
+	// +kubebuilder:validation:XValidation:rule="!self.contains('d') && duration(self) >= duration('10ms') && duration(self) <= duration('150s')",message="must be from 10ms to 150s"
 	// +optional
 	Deadline Duration `json:"deadline,omitempty"`
 }

@@ -114,8 +114,14 @@ func (p *prover) trace(e edge) string {
 		names = append(names, "(holding)")
 	}
 	slices.Reverse(names)
-	return cmp.Or(strings.Join(names, ", "), "the start")
+	if len(names) == 0 {
+		return "from the start"
+	}
+	return "after these events: " + strings.Join(names, ", ")
 }
+
+// blocksForever begins the error for a rule that may never end. A trace follows it.
+const blocksForever = "it would block buys forever "
 
 // findings is what the model shows about a rule.
 type findings struct {
@@ -237,7 +243,7 @@ func (p *prover) checkUseful(remedy remedies) error {
 		if slices.ContainsFunc(p.facts, func(f fact) bool { return f.form == fresh }) {
 			remedy.forever += "; fresh is true while all is well, so you may have to negate it"
 		}
-		return p.explain("it blocks buys forever after: "+found.stuck, func(f *findings) bool { return f.stuck != "" },
+		return p.explain(blocksForever+found.stuck, func(f *findings) bool { return f.stuck != "" },
 			"; only a new trade, a quarantine or stale prices could end it: "+remedy.forever)
 	case !p.pausesOnlyBlock(found.states):
 		return nil
@@ -245,7 +251,7 @@ func (p *prover) checkUseful(remedy remedies) error {
 	budget := maxTicks
 	for _, i := range found.idle {
 		if p.idleEnds(i.state, 0, &budget) == no {
-			return fmt.Errorf("it blocks buys forever after: %s; %s", p.trace(p.paths[i.node]), p.whyEndless())
+			return errors.New(blocksForever + p.trace(p.paths[i.node]) + "; " + p.whyEndless())
 		}
 	}
 	return nil

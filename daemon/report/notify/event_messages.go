@@ -256,7 +256,7 @@ func (n *Notifier) withResult(m Notification, s *core.State) Notification {
 	switch {
 	case s.Position.Qty == 0:
 		m.PnL = s.TradePnL.String()
-		m.Text += " The trade " + n.result(s.TradePnL, s.Capital) + "."
+		m.Text += " After fees, the trade " + n.result(s.TradePnL, s.Capital) + "."
 	case m.Event == Sold:
 		m.Text += " " + n.holding(s)
 	}

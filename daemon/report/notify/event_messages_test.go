@@ -134,7 +134,8 @@ func TestOnTradeGetsOnlyTradesAndBurnsInTheirOrder(t *testing.T) {
 	r.see(core.State{})
 	want := []string{
 		"Bought: Bought 1 ETH at 2,000 USD for 2,000 USD.",
-		"Sold: Sold 1 ETH at 2,010 USD for 2,010 USD, because the stop-loss was hit. The trade made 10 USD.",
+		"Sold: Sold 1 ETH at 2,010 USD for 2,010 USD, because the stop-loss was hit. " +
+			"After fees, the trade made 10 USD.",
 		"Burned: Burned 2 USD out of the trade's profit of 10 USD.",
 	}
 	if !slices.Equal(got, want) {
@@ -155,7 +156,7 @@ func TestSaleAfterSilenceIsNotCreditedToTheStrategy(t *testing.T) {
 		r.fill(core.Sell, reason.StrategyFlat, at("1", "2"))
 		r.Observer().Tick(&e)
 		r.see(core.State{})
-		r.expect("Sold 1 ETH at 2 USD for 2 USD, because " + want + ". The trade broke even.")
+		r.expect("Sold 1 ETH at 2 USD for 2 USD, because " + want + ". After fees, the trade broke even.")
 	}
 }
 
@@ -175,7 +176,7 @@ func TestEachTradeIsAnnounced(t *testing.T) {
 	r.fill(core.Sell, reason.StopLoss, at("0.3", "1930.12345"))
 	r.see(core.State{TradePnL: fixed.MustParse("-34.9629651")})
 	got := r.expect("Sold 0.3 ETH at 1,930.12 USD for 579.04 USD, because the stop-loss was hit. " +
-		"The trade lost 34.96 USD.")[0]
+		"After fees, the trade lost 34.96 USD.")[0]
 	got.Text = ""
 	got.Time = time.Time{}
 	want := Notification{
@@ -188,12 +189,12 @@ func TestEachTradeIsAnnounced(t *testing.T) {
 
 	r.Resume(new(held("0.001")), false)
 	r.see(core.State{TradePnL: -2 * fixed.One})
-	r.expect("Wrote off 0.001 ETH, which could not be sold. The trade lost 2 USD.")
+	r.expect("Wrote off 0.001 ETH, which could not be sold. After fees, the trade lost 2 USD.")
 
 	r.fill(core.Sell, reason.TakeProfit, at("1", "2000.6"))
 	r.see(core.State{TradePnL: fixed.MustParse("0.6")})
 	r.expect("Sold 1 ETH at 2,000.60 USD for 2,000.60 USD, because " + explain.Because(reason.TakeProfit, "") +
-		". The trade made 0.60 USD.")
+		". After fees, the trade made 0.60 USD.")
 }
 
 func TestRequestIsAnnouncedOnceAndSoIsAnApprovalThatLapses(t *testing.T) {
@@ -502,7 +503,7 @@ func TestManualSaleIsAnnouncedAsTheOwners(t *testing.T) {
 	r := newRecorder(t)
 	r.Observer().Outcome(venue.Order{}, &core.Outcome{Side: core.Sell, Manual: true, Fills: []core.Fill{at("1", "9")}})
 	r.see(core.State{})
-	r.expect("You sold 1 ETH at 9 USD for 9 USD at the exchange. The trade broke even.")
+	r.expect("You sold 1 ETH at 9 USD for 9 USD at the exchange. After fees, the trade broke even.")
 }
 
 func TestReplacedStopIsAnnouncedOnceForEachCause(t *testing.T) {

@@ -20,7 +20,7 @@ func TestKeptCoinsAreAnnouncedAsAskedFor(t *testing.T) {
 	r.see(core.State{})
 	r.see(core.State{})
 	r.expect("Wrote off 1 ETH at 2,000 USD without a sale, as you asked. The coins are yours, and have no stop. " +
-		"The trade broke even.")
+		"After fees, the trade broke even.")
 }
 
 func TestOwnCoinsThatShrinkByThePositionGetOneMessage(t *testing.T) {
@@ -90,8 +90,9 @@ func TestKeptCoinsNameTheOrderThatStaysOnAnotherAccount(t *testing.T) {
 	keep()
 	const wroteOff = "Wrote off 1 ETH at 2,000 USD without a sale, as you asked. "
 	want := []string{
-		wroteOff + "Cancel order 3f9c on the previous account, where it can still sell. The trade broke even.",
-		wroteOff + "The coins are yours, and have no stop. The trade broke even.",
+		wroteOff + "Cancel order 3f9c on the previous account, where it can still sell. " +
+			"After fees, the trade broke even.",
+		wroteOff + "The coins are yours, and have no stop. After fees, the trade broke even.",
 	}
 	if diff := cmp.Diff(want, events); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
