@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -72,6 +73,12 @@ func (e *endpoint) failedAgain(earlier *failure, err error) *failure {
 	return next
 }
 
+// status returns the latest response. It is zero if the request has got none.
+func (f *failure) status() *statusError {
+	status, _ := errors.AsType[*statusError](f.err)
+	return cmp.Or(status, &statusError{})
+}
+
 // isNews reports whether f differs from the failure before it, which may be nil.
 func (f *failure) isNews(earlier *failure) bool {
 	return earlier == nil || earlier.err.Error() != f.err.Error()
@@ -91,7 +98,12 @@ func (e *statusError) limits() bool { return e.status == http.StatusTooManyReque
 
 // refuses reports whether the service works, but does not accept the request.
 func (e *statusError) refuses() bool {
-	return e.status < http.StatusInternalServerError && e.status != http.StatusRequestTimeout
+	return e.status != 0 && e.status < http.StatusInternalServerError && e.status != http.StatusRequestTimeout
+}
+
+// mayBlameText reports whether the service might accept another notification.
+func (e *statusError) mayBlameText() bool {
+	return e.refuses() && !e.limits() || e.status == http.StatusInternalServerError
 }
 
 // Error tells a quota from a wrong URL, and quotes the service.
@@ -115,6 +127,8 @@ func (e *endpoint) request(ctx context.Context, method string, body []byte, prep
 	response, err := e.open(ctx, method, body, prepare)
 	if err == nil {
 		_ = response.Close() // nothing was read
+	} else if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("the service has not responded within %v", requestTimeout)
 	}
 	return err
 }
@@ -174,22 +188,31 @@ var (
 	slackError = regexp.MustCompile(`^[a-z]+(_[a-z]+)+$`)
 	// word matches the pieces of a text that are long enough to give a secret away.
 	word = regexp.MustCompile(`[\pL\pN]{3,}`)
+	// queryKey matches the name of a parameter, such as chat_id=, which is no secret.
+	queryKey = regexp.MustCompile(`(^|[&;])[a-z_]+=`)
 )
 
-// longestWord is the length beyond which a word may be a secret in another encoding.
-const longestWord = 15
+const (
+	// longestWord is the length beyond which a word may be a secret in another encoding.
+	longestWord = 15
+	// shortestPart is the length from which a part of a secret is hidden. Telegram's paths begin with "bot".
+	shortestPart = 5
+)
 
 // withoutSecrets removes each word that may come from the URL. Any part of a webhook's URL after its host
 // may be its credential.
 func withoutSecrets(text string, u *url.URL) string {
 	password, _ := u.User.Password()
-	secrets := u.User.Username() + " " + password + " " + u.Path
-	for _, values := range u.Query() {
-		secrets += " " + strings.Join(values, " ")
-	}
-	pieces := word.FindAllString(secrets, -1)
+	login := u.User.Username() + ":" + password
+	query := queryKey.ReplaceAllString(u.RawQuery, " ")
+	unescaped, _ := url.QueryUnescape(query) // The escaped form is hidden in any case.
+	secrets := []string{login, base64.StdEncoding.EncodeToString([]byte(login)), u.Path, query, unescaped}
+	pieces := word.FindAllString(strings.ToLower(strings.Join(secrets, " ")), -1)
 	return word.ReplaceAllStringFunc(text, func(w string) string {
-		overlaps := func(piece string) bool { return strings.Contains(piece, w) || strings.Contains(w, piece) }
+		lower := strings.ToLower(w)
+		overlaps := func(piece string) bool {
+			return strings.Contains(lower, piece) || len(w) >= shortestPart && strings.Contains(piece, lower)
+		}
 		if len(w) > longestWord || slices.ContainsFunc(pieces, overlaps) {
 			return "xxx"
 		}

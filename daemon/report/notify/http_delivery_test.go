@@ -87,9 +87,9 @@ func TestDelivery(t *testing.T) {
 		want      []string
 		logged    string
 	}{
-		"retried":    {[]int{500, 429, refuses, hangs}, slices.Repeat([]string{"a\n\nb"}, 5), "rate limit"},
-		"refused":    {[]int{404}, []string{"a\n\nb", "a\n\nb"}, "HTTP 404"},
-		"redirected": {[]int{301}, []string{"a\n\nb", "a\n\nb"}, "HTTP 301"},
+		"retried":    {[]int{502, 429, refuses, hangs}, slices.Repeat([]string{"a\n\nb"}, 5), "rate limit"},
+		"refused":    {[]int{404}, []string{"a\n\nb", "a", "b"}, "HTTP 404"},
+		"redirected": {[]int{301}, []string{"a\n\nb", "a", "b"}, "HTTP 301"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

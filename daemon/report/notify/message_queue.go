@@ -42,6 +42,8 @@ func (m *queued) urgency() int {
 	}
 }
 
+func byUrgency(a, b *queued) int { return a.urgency() - b.urgency() }
+
 // queue has the notifications that wait for one URL, the oldest first.
 type queue struct {
 	waiting []*queued
@@ -55,7 +57,7 @@ type queue struct {
 func (q *queue) add(m *queued) {
 	q.waiting = append(q.waiting, m)
 	if len(q.waiting) > queueSize {
-		q.remove(slices.MaxFunc(q.waiting, func(a, b *queued) int { return a.urgency() - b.urgency() }))
+		q.remove(slices.MaxFunc(q.waiting, byUrgency))
 		q.dropped++
 	}
 }
@@ -69,13 +71,11 @@ func (q *queue) remove(all ...*queued) {
 func joins(format v1alpha1.NotificationFormat) bool { return format != v1alpha1.FormatJSON }
 
 // next returns the notifications of the next request in the order of their times, or nil. urgentFirst lets
-// them overtake less urgent ones. One that was refused waits for all others, so that it can't block them.
+// them overtake less urgent ones.
 func (q *queue) next(format v1alpha1.NotificationFormat, urgentFirst bool, now time.Time) (batch []*queued) {
 	ranked := slices.Clone(q.waiting)
 	if urgentFirst {
-		slices.SortStableFunc(ranked, func(a, b *queued) int {
-			return cmp.Or(a.rejections-b.rejections, a.urgency()-b.urgency())
-		})
+		slices.SortStableFunc(ranked, byUrgency)
 	}
 	room := longestText
 	for _, m := range ranked {
@@ -93,6 +93,13 @@ func (q *queue) next(format v1alpha1.NotificationFormat, urgentFirst bool, now t
 		return slices.Index(q.waiting, a) - slices.Index(q.waiting, b)
 	})
 	return batch
+}
+
+// leastRejected returns the notification to try alone after a rejection, so that none can block the others.
+func (q *queue) leastRejected() *queued {
+	return slices.MinFunc(q.waiting, func(a, b *queued) int {
+		return cmp.Or(a.rejections-b.rejections, byUrgency(a, b))
+	})
 }
 
 // oldestOfEachAgent returns a batch of one notification for each agent that has any.
@@ -136,16 +143,24 @@ func (q *queue) arrived(batch []*queued) {
 	if last := batch[len(batch)-1].Time; last.After(q.newest) {
 		q.newest = last
 	}
+	q.waiting = slices.DeleteFunc(q.waiting, func(m *queued) bool { return slices.ContainsFunc(batch, m.isUndoneBy) })
 	for _, m := range q.waiting {
 		m.lastChance = m.rejections > 0
 	}
 }
 
-// rejected notes that the service has refused the batch, and not because of a quota.
-func (q *queue) rejected(batch []*queued) {
+// isUndoneBy reports whether m is an all-clear, and other is a later warning of the same problem.
+func (m *queued) isUndoneBy(other *queued) bool {
+	sameProblem := m.Agent == other.Agent && m.Market == other.Market && m.Reason == other.Reason
+	return m.Event == Resolved && other.Event == Problem && sameProblem && other.Time.After(m.Time)
+}
+
+// rejected notes that the request with a batch has failed, perhaps because of a text. refused is false for an
+// error of the server, which drops nothing.
+func (q *queue) rejected(batch []*queued, refused bool) {
 	for _, m := range batch {
 		m.rejections++
-		if m.lastChance {
+		if refused && m.lastChance && len(batch) == 1 {
 			q.remove(m)
 			q.dropped++
 		}
