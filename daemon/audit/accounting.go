@@ -34,6 +34,7 @@ func (a *Auditor) tick(rec *ledger.Record, t *tickRecord) (*books, error) {
 	// While the result of a buy is unknown, the prices protect nothing.
 	a.noteWatch(rec, t.Exit == "" && (t.Position.positive() || t.Act != nil) && a.hasCurrentPrice(t, prices))
 	a.noteOpenLoss(rec, t.Facts.Price)
+	a.noteOpenLoss(rec, account.Bid) // The agent ignores a bid far below its sources, but those may be the false ones.
 	if q := &a.stated.Quarantine; q.RiskHalted && t.Obs.Resume == q.Incident {
 		a.report.DrawdownReleases = append(a.report.DrawdownReleases, momentOf(rec))
 	}

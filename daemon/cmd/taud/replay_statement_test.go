@@ -88,7 +88,7 @@ func TestStatementShowsAnOpenPosition(t *testing.T) {
 			"result    0 USD realized…\nfees      0.10 USD, including gas\nburned    0 USD\n"+
 			"worst day no realized loss\n"+
 			"open loss 14.10 USD at worst, at a price of 86 USD in record …\n"+
-			"unwatched never: …\n"+
+			"unwatched never, as far as the records show\n"+
 			"position  1 ETH that cost 100.10 USD; -14.10 USD unrealized at the last recorded price, 86 USD (…)\n"+
 			"The audit passed: the money in … records adds up, and every decision replays. … These are paper …\n")
 	_, out, _ := runCLI(t, "replay", a.Dir, "--json")

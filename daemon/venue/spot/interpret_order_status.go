@@ -65,10 +65,10 @@ func (v *Venue) settle(ctx context.Context, o venue.Order, r *OrderReport, asked
 	case executed == sent:
 		status.Reason = "filled up to the exchange's maximum"
 	case r.State == Open:
-		status = venue.OrderStatus{Result: core.Pending, Reason: stillOpen, Edited: edited}
+		status = venue.OrderStatus{Result: core.Pending, Reason: stillOpen}
 	case v.listsEndedStop(ctx, o, r):
 		const why = "reported as ended, but listed as open"
-		status = venue.OrderStatus{Result: core.Pending, Reason: why, Edited: edited, Inferred: true}
+		status = venue.OrderStatus{Result: core.Pending, Reason: why, Inferred: true}
 	case r.State != Closed:
 		status = v.inferStatus(ctx, o, asked)
 		if !status.Inferred {
@@ -77,8 +77,8 @@ func (v *Venue) settle(ctx context.Context, o venue.Order, r *OrderReport, asked
 	}
 	if status.Result == core.Partial && executed == 0 {
 		status.Result = core.Cancelled
-		status.Edited = edited // no query may have seen the edit while the stop was open
 	}
+	status.Edited = edited // no query may have seen the edit while the stop was open
 	if executed == o.Booked.Qty {
 		return status
 	}

@@ -3,6 +3,8 @@ package simulation
 import (
 	"testing"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // Each daemon holds a position with daily ticks. It is down for ten minutes, unless another pod takes over.
@@ -38,5 +40,27 @@ func TestAuditFindsOnlyAPositionThatNothingGuarded(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// The owner lowers the stop order while the daemon is down, and ends the trade by raising it above the price.
+func TestAuditDoesNotCountAnEditedStopThatHasFilled(t *testing.T) {
+	for _, venue := range []string{"kraken", "binance"} {
+		runWith(t, must(parse(venue+" 24h stop: hold wait=5m")), nil, func(w *world) {
+			orders := w.exchange.(interface{ amendStops(func(_, _, _ *fixed.Value)) })
+			w.until[dead] = time.Now().Add(10 * time.Minute)
+			w.stop()
+			orders.amendStops(func(_, trigger, _ *fixed.Value) { *trigger /= 2 })
+			w.sleep(9 * time.Minute)
+			orders.amendStops(func(_, trigger, _ *fixed.Value) { *trigger = inCents(scale(w.price, -10)) })
+			w.move(-50)
+			w.sleep(time.Until(w.until[dead]))
+			w.hindered = time.Now()
+			w.pass(5 * time.Minute)
+			if got := must(auditLedger(w.ledgerDir())).Money.Unwatched; got.WorstHourMS < 9*60_000 || w.holding() {
+				t.Errorf("%s: want a sale after ten unwatched minutes, got the position %t and %+v",
+					venue, w.holding(), got)
+			}
+		})
 	}
 }

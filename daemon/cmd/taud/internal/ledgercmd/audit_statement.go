@@ -240,7 +240,7 @@ func describeUnwatched(w *audit.Unwatched) string {
 			length(w.Longest.MS()), minute(w.Longest.FromMS), minute(w.Longest.ToMS)))
 	}
 	switch {
-	case w.TotalMS > w.Longest.MS():
+	case length(w.TotalMS) != length(w.Longest.MS()):
 		parts = append(parts, fmt.Sprintf("%s in all, at several times between %s and %s",
 			length(w.TotalMS), minute(w.Within.FromMS), minute(w.Within.ToMS)))
 	case w.TotalMS > 0:
@@ -250,7 +250,7 @@ func describeUnwatched(w *audit.Unwatched) string {
 		parts = append(parts, "unknown for "+length(w.UnknownMS)+
 			", because releases before 0.7.0 recorded no prices between their ticks")
 	}
-	return cmp.Or(strings.Join(parts, "; "), "never: each position always had a current price or a resting stop order")
+	return cmp.Or(strings.Join(parts, "; "), "never, as far as the records show")
 }
 
 func describePosition(u explain.Units, held *audit.Position) string {
