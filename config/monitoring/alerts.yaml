@@ -154,12 +154,13 @@ spec:
         description: 'A slow tick decides on stale prices.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemontickslow
     - alert: TauDaemonOracleStale
-      expr: 'taud_oracle_fresh == 0'
+      # An agent that holds a position stays healthy while two sources confirm its price.
+      expr: 'taud_oracle_fresh == 0 and on (namespace, pod) taud_health == 0'
       for: 5m
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} has had no quorum of fresh prices for 5 minutes'
-        description: 'Buys are blocked. A position without an exchange stop is sold after `oracle.maxAgeHeld`.'
+        description: 'Buys are blocked. Unless two sources agree, a position without an exchange stop is sold after `oracle.maxAgeHeld`.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonoraclestale
     - alert: TauDaemonLeaseThin
       # In mode Live without an exchange stop, every first start waits 332 s.

@@ -1,6 +1,7 @@
 package loop_test
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -8,8 +9,11 @@ import (
 	"github.com/go-logr/logr/funcr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
@@ -71,6 +75,38 @@ func TestLostPricesAreReportedWithOrWithoutAPosition(t *testing.T) {
 		if r := a.Report(v1alpha1.PhaseRunning); r.Blocked().Code != step.blocked || r.QuorumLost != step.lost {
 			t.Errorf("flat: expected %+v, found %+v and a lost quorum: %t", step, r.Blocks, r.QuorumLost)
 		}
+	}
+}
+
+func TestHolderIsHealthyWhileTwoSourcesConfirmItsPrice(t *testing.T) {
+	t.Parallel()
+	for maxAgeHeld, healthy := range map[string]bool{"1m": true, "0s": false} {
+		g := startGuarded(t, "oracle: {minQuorum: 3, maxAgeHeld: "+maxAgeHeld+"}")
+		g.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
+			return []guard.Quote{
+				{Source: "s0", Price: 100 * fixed.One, Published: ms, Received: ms},
+				{Source: "s1", Price: 100 * fixed.One, Published: ms, Received: ms},
+				{Source: "s2", Published: ms, Received: ms, Err: "scripted"},
+			}
+		}
+		g.Tick(2)
+		if r := g.Report(v1alpha1.PhaseRunning); r.Healthy != healthy || g.Holding() != healthy {
+			t.Errorf("maxAgeHeld %s: want the position and health %t, got %t and the anomaly %+v",
+				maxAgeHeld, healthy, g.Holding(), r.Anomaly)
+		}
+	}
+}
+
+func TestAuditCountsAnIgnoredBidAsAnOpenLoss(t *testing.T) {
+	t.Parallel()
+	g := startGuarded(t, "risk: {exchangeStop: false}")
+	g.showsBid = true
+	g.trade("70")
+	g.Tick(1)
+	result, err := replay.Ledger(g.Dir, nil)
+	g.Must(err)
+	if got := result.Money.WorstOpenLoss; got == nil || got.Price != "70" || !g.Holding() {
+		t.Errorf("want the position and its loss at 70, got %t and %+v", g.Holding(), got)
 	}
 }
 

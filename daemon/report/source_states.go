@@ -33,32 +33,40 @@ type sourceStates struct {
 	// all has an entry for each source. Snapshots share it, so it is replaced and never modified.
 	all    []Source
 	faults explain.SourceFaults
-	// since has the beginning of each fault, by the name of its source.
-	since map[string]time.Time
+	// since has the beginning of each fault, and refusedSince its first refusal, by the name of its source.
+	since, refusedSince map[string]time.Time
 	// down names the sources whose fault has become a problem. It stays one until the source works.
 	down []string
 }
 
 // note takes a reading of the sources and its faults at the time now. It dates the faults.
 func (s *sourceStates) note(reading *loop.SourceReading, faults explain.SourceFaults, now time.Time) {
-	var down []string
-	maps.DeleteFunc(s.since, func(name string, _ time.Time) bool { return faults.Of(name) == nil })
 	if s.since == nil {
 		s.since = map[string]time.Time{}
+		s.refusedSince = map[string]time.Time{}
 	}
+	works := func(name string, _ time.Time) bool { return faults.Of(name) == nil }
+	maps.DeleteFunc(s.since, works)
+	maps.DeleteFunc(s.refusedSince, works)
+	var down []string
 	for i := range faults {
 		f := &faults[i]
 		if s.since[f.Name].IsZero() {
 			s.since[f.Name] = now
 		}
+		if f.Remedy != "" && s.refusedSince[f.Name].IsZero() {
+			s.refusedSince[f.Name] = now
+		}
 		f.Since = s.since[f.Name].UTC().Format("2 Jan 15:04 UTC")
-		lasted := now.Sub(s.since[f.Name])
-		refused := f.Remedy != "" && lasted >= sourceRefusedAfter
-		if refused || lasted >= sourceDownAfter || slices.Contains(s.down, f.Name) {
+		refused := f.Remedy != "" && now.Sub(s.refusedSince[f.Name]) >= sourceRefusedAfter
+		if refused || now.Sub(s.since[f.Name]) >= sourceDownAfter || slices.Contains(s.down, f.Name) {
 			down = append(down, f.Name)
 		}
 	}
-	*s = sourceStates{readMS: reading.MS, all: sourcesOf(reading, faults), faults: faults, since: s.since, down: down}
+	s.readMS = reading.MS
+	s.all = sourcesOf(reading, faults)
+	s.faults = faults
+	s.down = down
 }
 
 // sourcesOf returns the state of each source of a reading.

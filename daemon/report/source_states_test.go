@@ -23,6 +23,9 @@ func TestFailedSourceBecomesAProblemOnceItHasLasted(t *testing.T) {
 		"a timeout ends no problem": {
 			{0, refusal, false}, {5 * time.Minute, refusal, true}, {6 * time.Minute, outage, true},
 		},
+		"a brief refusal in a maintenance": {
+			{0, outage, false}, {6 * time.Minute, refusal, false}, {12 * time.Minute, outage, false},
+		},
 		"each source has its own time": {
 			{0, refusal, false}, {time.Hour, refusal, true},
 			{2 * time.Hour, other, false}, {7 * time.Hour, refusal, false},

@@ -11,11 +11,12 @@ import (
 )
 
 // Warnings returns the faults of a tick that are no anomalies: core's warnings, and OracleStale if it
-// only blocks buys.
+// only blocks buys. A holder would not buy anyway, so it has no fault while enough sources confirm its price.
 func Warnings(e *loop.TickEvent) []core.Anomaly {
 	f := &e.Decision.Facts
 	fresh := f.Fresh
-	if fresh.OK || hasCode(e.Decision.Anomalies, core.OracleStale) {
+	guarded := e.State.Position.Qty > 0 && !e.Boot.Params.IsOutage(fresh.OK, f.PriceConfirmed())
+	if fresh.OK || guarded || hasCode(e.Decision.Anomalies, core.OracleStale) {
 		return f.Warnings
 	}
 	return append(slices.Clip(f.Warnings), core.Anomaly{Code: core.OracleStale, Reason: fresh.Reason, Args: core.Args{

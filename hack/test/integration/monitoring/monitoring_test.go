@@ -81,7 +81,7 @@ var causes = map[string][]string{
 	"TauDaemonAnomalies":           {`taud_unhealthy_ticks_total{` + agent + `} 0+2x60`},
 	"TauDaemonTickLate":            {`taud_last_tick_timestamp_seconds{` + agent + `} 0x60`},
 	"TauDaemonTickSlow":            {`taud_anomalies_total{code="TickOverrun",` + agent + `} 0+1x60`},
-	"TauDaemonOracleStale":         {`taud_oracle_fresh{` + agent + `} 0x60`},
+	"TauDaemonOracleStale":         {`taud_oracle_fresh{` + agent + `} 0x60`, `taud_health{` + agent + `} 0x60`},
 	"TauDaemonLeaseThin":           {`taud_lease_margin_seconds{` + agent + `} 0x60`},
 	"TauDaemonProblem":             {strategyDown},
 	"TauDaemonDiskLow":             {`taud_disk_low{` + agent + `} 1x60`},
@@ -181,6 +181,9 @@ var cases = []struct {
 	}},
 	{"a status catches up after an outage of the operator", "TauDaemonReportStale", false,
 		[]string{`taudaemon_report_timestamp_seconds{` + operator + `} 0 stale _x18 0 0 1320+60x38`}},
+	{"two sources of a quorum of three confirm a holder's price", "TauDaemonOracleStale", false, []string{
+		`taud_oracle_fresh{` + agent + `} 0x60`, `taud_health{` + agent + `} 1x60`,
+	}},
 	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{
 		`taud_position_base{` + agent + `} 1x60`,
 		`taud_cannot_sell{` + agent + `} _ 1 stale`,
