@@ -29,9 +29,8 @@ type prices struct {
 	tie    watch.Tie
 	// edited tracks sources that have yet to agree with the venue: see edited_price_sources.go.
 	edited watch.EditedSources
-	// latest is the last reading of all sources. It ended at readAt on Clock.Boot.
+	// latest is the last reading of all sources.
 	latest SourceReading
-	readAt time.Duration
 	// tickTimedOut is set if the last tick gave up waiting for a source or the venue.
 	tickTimedOut bool
 	// slowUntil is a time of Clock.Boot: see readSlowly.
@@ -92,12 +91,14 @@ func (p *prices) refresh(ctx context.Context) {
 // probe reads the sources while no position is held, only to learn whether they have a quorum. A source
 // may have a quota, so it is asked no more often than for the stop checks.
 func (p *prices) probe(ctx context.Context) {
-	if !p.checksStops() || p.Clock.Boot()-p.readAt < max(p.Config.Tick.StopCheck, probeInterval/2) {
+	ms := p.Clock.Wall().UnixMilli()
+	// This counts from the last request, so that one that has waited on a dead connection is soon repeated.
+	sinceAsked := time.Duration(ms-p.latest.MS) * time.Millisecond
+	if !p.checksStops() || sinceAsked.Abs() < max(p.Config.Tick.StopCheck, probeInterval/2) {
 		return
 	}
 	ctx, cancel := p.Clock.WithTimeout(ctx, p.InputTime())
 	defer cancel()
-	ms := p.Clock.Wall().UnixMilli()
 	quotes := p.Check(ctx, ms)
 	fresh, _ := guard.Freshness(p.params.Freshness, quotes, ms) // an overflow is no quorum
 	p.noteReading(quotes, ms, fresh.OK, fresh.OK)
@@ -111,7 +112,6 @@ func (p *prices) noteReading(quotes []guard.Quote, ms int64, fresh, confirmed bo
 		forExits, _ := guard.Freshness(p.params.Freshness.ForExits(), quotes, ms) // An overflow is no quorum.
 		confirmed = forExits.OK
 	}
-	p.readAt = p.Clock.Boot()
 	p.latest = SourceReading{MS: ms, Quotes: quotes, NoQuorum: !fresh, Outage: p.params.IsOutage(fresh, confirmed)}
 }
 
