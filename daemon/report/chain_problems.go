@@ -31,7 +31,7 @@ func chainChecks(status loop.RunStatus, deps *loop.Dependencies) []check {
 		{code: fault.GasTooExpensive, detail: found.GasPrice, unknown: unread},
 		{code: fault.SaleWouldRevert, detail: found.Revert, unknown: holds && saleUntried},
 		{code: fault.PoolBelowMarket, detail: poolBelowMarket(status), unknown: holds && poolUnread},
-		{code: fault.PoolAboveMarket, detail: poolAboveMarket(status), unknown: holds && poolUnread},
+		{code: fault.PoolAboveMarket, detail: poolAboveMarket(status, deps), unknown: holds && poolUnread},
 	}
 	for i := range checks {
 		checks[i].delay = outageDelay
@@ -53,11 +53,12 @@ func poolBelowMarket(status loop.RunStatus) string {
 }
 
 // poolAboveMarket describes a pool that pays more than the market plus the emergency slippage, or returns "".
-func poolAboveMarket(status loop.RunStatus) string {
+func poolAboveMarket(status loop.RunStatus, deps *loop.Dependencies) string {
 	mark := status.Mark
 	limit, err := guard.LimitAbove(mark.Price, status.State.ForcedSlippageBps(&status.Boot.Params))
-	// An open sale freezes the mark, which may be from before the pool has followed a fall.
-	watched := status.State.Position.Qty > 0 && status.State.Open == nil
+	// An open sale freezes the mark, which may be from before the pool has followed a fall. In an outage
+	// of the sources, the mark can't follow a rise.
+	watched := status.State.Position.Qty > 0 && status.State.Open == nil && !deps.Prices.Outage
 	if !watched || err != nil || mark.Bid <= limit {
 		return ""
 	}

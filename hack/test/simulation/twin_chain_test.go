@@ -69,11 +69,22 @@ func TestTwinsOnChainsLong(t *testing.T) {
 		from, to = tier.Quarter(t, from, to)
 	}
 	for seed := from; seed < to; seed++ {
-		d := drawChainDay(seed)
-		w, identical := compareTwins(t, d)
-		t.Logf("seed %d has %d events and the trades %v; identical: %t", seed, d.events(), w.trades, identical)
-		for _, f := range w.findings {
-			t.Errorf("seed %d %v: %s: %s", seed, d.setUp, f.harm, f.text)
-		}
+		compareChainTwins(t, seed)
+	}
+}
+
+// Seed 3 once showed failed sources long after an outage. Seed 17 blamed the pool for a rise during one.
+func TestTwinsOnChainsThatFoundFaultsLong(t *testing.T) {
+	tier.Long(t)
+	compareChainTwins(t, 3)
+	compareChainTwins(t, 17)
+}
+
+func compareChainTwins(t *testing.T, seed uint64) {
+	d := drawChainDay(seed)
+	w, identical := compareTwins(t, d)
+	t.Logf("seed %d has %d events and the trades %v; identical: %t", seed, d.events(), w.trades, identical)
+	for _, f := range w.findings {
+		t.Errorf("seed %d %v: %s: %s", seed, d.setUp, f.harm, f.text)
 	}
 }
