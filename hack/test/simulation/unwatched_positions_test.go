@@ -47,7 +47,9 @@ func TestAuditFindsOnlyAPositionThatNothingGuarded(t *testing.T) {
 func TestAuditDoesNotCountAnEditedStopThatHasFilled(t *testing.T) {
 	for _, venue := range []string{"kraken", "binance"} {
 		runWith(t, must(parse(venue+" 24h stop: hold wait=5m")), nil, func(w *world) {
-			orders := w.exchange.(interface{ amendStops(func(_, _, _ *fixed.Value)) })
+			orders := w.exchange.(interface {
+				amendStops(func(_, _, _ *fixed.Value))
+			})
 			w.until[dead] = time.Now().Add(10 * time.Minute)
 			w.stop()
 			orders.amendStops(func(_, trigger, _ *fixed.Value) { *trigger /= 2 })
