@@ -90,9 +90,10 @@ func TestHolderIsHealthyWhileTwoSourcesConfirmItsPrice(t *testing.T) {
 			}
 		}
 		g.Tick(2)
-		if r := g.Report(v1alpha1.PhaseRunning); r.Healthy != healthy || g.Holding() != healthy {
-			t.Errorf("maxAgeHeld %s: want the position and health %t, got %t and the anomaly %+v",
-				maxAgeHeld, healthy, g.Holding(), r.Anomaly)
+		r := g.Report(v1alpha1.PhaseRunning)
+		if r.Healthy != healthy || g.Holding() != healthy || r.OutagePlan != "" {
+			t.Errorf("maxAgeHeld %s: want the position and health %t without a plan, got %t, %+v and %q",
+				maxAgeHeld, healthy, g.Holding(), r.Anomaly, r.OutagePlan)
 		}
 	}
 }
