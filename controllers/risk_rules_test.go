@@ -29,7 +29,7 @@ func TestRefusedRuleNeverReachesAPod(t *testing.T) {
 	w.edit(withRule("count(lost, since(won)) >= 2"))
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonInvalidConfig)
-	const want = `spec.risk.rules[0].when: the rule "two-losses" has a mistake (it blocks buys forever`
+	const want = `spec.risk.rules[0].when: the rule "two-losses" has a mistake (it would block buys forever`
 	for _, found := range []string{w.condition(v1alpha1.ConditionStalled).Message, strings.Join(w.events(), "\n")} {
 		if !strings.Contains(found, want) {
 			t.Errorf("expected %q, found %q", want, found)

@@ -77,7 +77,7 @@ func TestSpecCheckRefusesMistakesInARuleFile(t *testing.T) {
 		twoLosses(): "a.tau: valid",
 		twoLosses("& olast[t-1]", "& olast[t-8]"): "[t-8] does not mean 8 ticks ago",
 		twoLosses(`"won"`, `"wonn"`):              "did you mean won?",
-		twoLosses("(ostart,", "(fresh,"):          "blocks buys forever",
+		twoLosses("(ostart,", "(fresh,"):          "block buys forever",
 	} {
 		dir := t.TempDir()
 		put(t, dir, "a.tau", text)
