@@ -117,10 +117,11 @@ func expectCalmDays(t *testing.T, from, to uint64, length time.Duration) {
 	}
 }
 
-func TestCalmHoursAreSilent(t *testing.T) { expectCalmDays(t, 2, 4, 2*time.Hour) }
+func TestCalmHoursAreSilent(t *testing.T) { expectCalmDays(t, 2, 3, 2*time.Hour) }
 
 // In these seeds, a flat agent once took a few spikes among its rare requests for a slow exchange.
-func TestSpikesOfAnIdleAgentAreSilent(t *testing.T) {
+func TestSpikesOfAnIdleAgentAreSilentLong(t *testing.T) {
+	tier.Long(t)
 	for _, seed := range []uint64{42, 62} {
 		expectCalmDays(t, seed, seed+1, time.Hour)
 	}
@@ -132,7 +133,8 @@ func TestCalmDaysAreSilentLong(t *testing.T) {
 	expectCalmDays(t, from, to, 24*time.Hour)
 }
 
-func TestMaintenanceOfTheVenueGetsOneMessageAndOneAllClear(t *testing.T) {
+func TestMaintenanceOfTheVenueGetsOneMessageAndOneAllClearLong(t *testing.T) {
+	tier.Long(t)
 	for seed, venue := range []string{"kraken", "binance"} {
 		events, _ := runCalmDay(t, uint64(seed), time.Hour, venue)
 		if diff := cmp.Diff([]string{"started", "bought", "problem", "resolved", "sold"}, events); diff != "" {

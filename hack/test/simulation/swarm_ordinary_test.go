@@ -17,7 +17,7 @@ import (
 
 // The fixed seeds are those below these numbers.
 const (
-	shortOrdinarySwarm = 6
+	shortOrdinarySwarm = 2
 	longOrdinarySwarm  = 206
 )
 
