@@ -288,10 +288,10 @@ func TestOperatorsProxyAndCertificatesReachEveryAgent(t *testing.T) {
 	}
 }
 
-// TestExchangesAreAskedByTheRecipesOfTheDocs compares with docs/reference/oracles.md, whose recipes are
+// TestExchangesAreAskedByTheRecipesOfTheDocs compares with docs/trading/prices.md, whose recipes are
 // tested against what the exchanges answer.
 func TestExchangesAreAskedByTheRecipesOfTheDocs(t *testing.T) {
-	docs, err := os.ReadFile("../../docs/reference/oracles.md")
+	docs, err := os.ReadFile("../../docs/trading/prices.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -310,7 +310,7 @@ func TestExchangesAreAskedByTheRecipesOfTheDocs(t *testing.T) {
 				recipe += "    time: " + s.HTTP.Time + "\n"
 			}
 			if !strings.Contains(string(docs), recipe) {
-				t.Errorf("expected this recipe in docs/reference/oracles.md, found another:\n%s", recipe)
+				t.Errorf("expected this recipe in docs/trading/prices.md, found another:\n%s", recipe)
 			}
 		}
 	}

@@ -303,7 +303,7 @@ func newSource(s *v1alpha1.OracleSource, m *Machine) Source {
 // BinanceUS has a Ticker, but can't be an entry of oracle.exchanges.
 const BinanceUS v1alpha1.Exchange = "Binance.US"
 
-// Ticker returns the HTTP source for an exchange's best bid and ask in a market. docs/reference/oracles.md
+// Ticker returns the HTTP source for an exchange's best bid and ask in a market. docs/trading/prices.md
 // explains each one.
 func Ticker(exchange v1alpha1.Exchange, market v1alpha1.Market) *HTTPSource {
 	base, quote, _ := strings.Cut(string(market), "/")

@@ -1,4 +1,4 @@
-// Command localchain runs a private chain for the rehearsal in docs/reference/uniswap.md. make chain
+// Command localchain runs a private chain for the rehearsal in docs/trading/uniswap.md. make chain
 // calls it.
 //
 // The node is Foundry's anvil, and the contracts are Uniswap's own. Both come from npm, pinned by

@@ -75,7 +75,7 @@ func (r rehearsal) start(line string) (await func(pattern string) []string, stop
 func TestRehearsalOfTheGuideLong(t *testing.T) {
 	tier.Long(t)
 	tier.Program(t, "npm")
-	guide, err := os.ReadFile("../../docs/reference/uniswap.md")
+	guide, err := os.ReadFile("../../docs/trading/uniswap.md")
 	commands := regexp.MustCompile(`(?m)^bin/taud .*`).FindAllString(string(guide), -1)
 	if err != nil || len(commands) != 3 {
 		t.Fatalf("expected three commands in the guide, found %q and %v", commands, err)

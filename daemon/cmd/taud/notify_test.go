@@ -52,7 +52,7 @@ func TestHaltIsNotifiedOnceHoweverOftenTheDaemonIsStartedLong(t *testing.T) {
 }
 
 func TestExampleOfNotificationsIsAccepted(t *testing.T) {
-	_, example, _ := strings.Cut(readText(t, "../../../docs/reference/notifications.md"), "```yaml\n")
+	_, example, _ := strings.Cut(readText(t, "../../../docs/trading/notifications.md"), "```yaml\n")
 	example, _, _ = strings.Cut(example, "```")
 	if all := configFor(t, "--config", filepath.Join(folder(t, example), "agent.yaml")).Credentials(); len(all) != 2 {
 		t.Errorf("expected the URLs of a receiver and of the heartbeat, found %+v", all)

@@ -15,10 +15,10 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
-// recipes returns the sources of docs/reference/oracles.md.
+// recipes returns the sources of docs/trading/prices.md.
 func recipes(t *testing.T) []config.Source {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/reference/oracles.md")
+	page, err := os.ReadFile("../../../docs/trading/prices.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,6 +131,6 @@ func TestEachExchangesRecipe(t *testing.T) {
 		})
 	}
 	for name := range exchanges {
-		t.Errorf("%s: expected a recipe in docs/reference/oracles.md, found none", name)
+		t.Errorf("%s: expected a recipe in docs/trading/prices.md, found none", name)
 	}
 }

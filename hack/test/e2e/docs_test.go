@@ -23,9 +23,8 @@ var given = map[string]string{
 	"docs/kubernetes/recovery.md":  firstAgent,
 	"docs/reference/gitops.md":     "kubectl create configmap argocd-cm\n",
 	"docs/reference/restricted.md": "touch ca.crt\n",
-	"docs/reference/binance.md":    "mkdir -p secrets/binance\n",
-	"docs/reference/kraken.md":     "mkdir -p secrets/kraken\n",
-	"docs/reference/uniswap.md":    "mkdir -p secrets/wallet\n",
+	"docs/trading/exchanges.md":    "mkdir -p secrets/binance secrets/kraken\n",
+	"docs/trading/uniswap.md":      "mkdir -p secrets/wallet\n",
 	"docs/trust/safety-spec.md":    "mkdir my-specs\n",
 	"docs/trading/daily.md":        firstAgent,
 }

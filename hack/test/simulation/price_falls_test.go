@@ -31,7 +31,7 @@ const (
 	protectTime = 45 * time.Second
 )
 
-// The cases in which a running daemon may lose more. docs/internals/rare-cases.md lists them.
+// The cases in which a running daemon may lose more. docs/trading/stops.md lists them.
 const (
 	failedSwap   = "a swap fails after its validation"
 	recoveredGap = "a gap recovers"

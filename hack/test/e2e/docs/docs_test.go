@@ -31,8 +31,8 @@ done`
 
 // given makes what a page takes for granted.
 var given = map[string]string{
-	"docs/reference/binance.md":         "taud init --mcp --markets BTC/USDT,ETH/USDT ai\ncd ai",
-	"docs/reference/uniswap.md":         "touch my_strategy.py",
+	"docs/trading/exchanges.md":         "taud init --mcp --markets BTC/USDT,ETH/USDT ai\ncd ai",
+	"docs/trading/uniswap.md":           "touch my_strategy.py",
 	"docs/reference/troubleshooting.md": "taud init agent\ncd agent\ntaud run",
 	"docs/trading/backtest.md":          crossover,
 	"docs/reference/data.md":            crossover,

@@ -82,7 +82,7 @@ func (s shell) await(script, pattern string) {
 // printed returns the block of commands in host.md that contains the text.
 func printed(t *testing.T, text string) string {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(os.Getenv("ROOT"), "docs/reference/host.md"))
+	page, err := os.ReadFile(filepath.Join(os.Getenv("ROOT"), "docs/trading/host.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
