@@ -10,10 +10,26 @@
 // Sending the order again after a timeout could execute it twice. The only order without its own
 // intent record is the fallback exit, which an earlier record authorized: see ledger_failure_exit.go.
 //
+// # An order's life
+//
+// An order lives for the longer of tick.interval and tick.deadline, but at most twice
+// tick.deadline, and never beyond the Lease. That time starts after the specs are evaluated, and
+// the duration of the last commit is added. At a slow exchange, a sell or a stop lives longer.
+//
 // # Limitations
 //
 // The caller must commit an intent before it calls Submit. A request that is in flight when the
 // process dies cannot be recalled. Its intent stays open in the ledger and blocks new risk until
-// the venue reports its status. The venue's final report is trusted. See docs/internals/venues.md for what
-// each venue guarantees.
+// the venue reports its status. The venue's final report is trusted. The doc of each venue's package says what
+// it guarantees.
+//
+// If the exchange reports both the balances and an order's status wrongly, the daemon believes
+// them. Without an exchange stop it believes the balances alone, and sells a position whose coins
+// seem to be missing. If the exchange reports a filled order as unfilled for more than a minute,
+// the daemon can buy a second position, or sell the owner's coins. After a restart, it believes
+// such a report about a sell at once. And if the response to a sell was lost, it believes an
+// exchange that can't find that sell.
+//
+// While the daemon checks whether to cancel the exchange stop for a slow sale, the status shows
+// that stop as being cancelled, even if it is then kept.
 package execution

@@ -42,6 +42,30 @@
 // of its transfers. Such a transaction may still be mined later, and revert. The ledger keeps its hash,
 // and its gas is booked with the next transaction.
 //
+// # Deadline, gas and fills
+//
+// An order's deadline is in whole seconds of the chain's time. An order that could not be mined in
+// time is not submitted. A node is unavailable if its latest block is older than ten block times,
+// and than 30 s. If that block is ahead of our clock, by up to 10 minutes, deadlines count from the
+// block.
+//
+// The gas limit covers the node's estimate and gasMarginBps, and is 1,200,000 until an estimate
+// requires more. The account's native coin must cover it at the transaction's price. If a wallet
+// with coins can't, a sale's limit and price are cut to what it can pay. A transaction that runs
+// out of gas is booked as rejected with its gas, and the next one doubles the limit.
+//
+// The tip is the node's suggestion, but at least a tenth of the base fee. A sale's tip is also at
+// least a hundredth of maxGasPriceGwei, and that of the exit after a ledger failure a tenth. The
+// fee cap is twice the base fee and the tip, but at most halfway to maxGasPriceGwei, so that a
+// replacement has room. An offer without that room tips all of maxGasPriceGwei. Both are 25 % above
+// an earlier order with the same nonce that may still be pending. After a sale has reverted, the
+// next one begins at its tip.
+//
+// Amounts paid are rounded up to 1e-9, and amounts received down. Gas is booked in quote units,
+// rounded up. The decimals are read from the tokens, and may be at most 36. Nothing is bought or
+// burned unless the quote token's decimals are those of token-decimals in the Secret. A part of a
+// burn below the token's precision stays in the account, although the ledger books it as burned.
+//
 // # Limitations
 //
 // Approvals are not orders. The user grants them with a separate command, for stated amounts
@@ -51,4 +75,9 @@
 //
 // An attacker who sees a pending transaction can sandwich it, up to its limit price. Use a node
 // that keeps transactions private, and tight slippage limits.
+//
+// If a node restarts its own delay at each replacement of a transaction, the rising tips slow a
+// sale. The gas of an expired exit that was sent after the ledger had failed is booked only if the
+// node still has that block's state at the next start. After a restart during a buy, the position
+// can be unknown for about 32 s.
 package uniswapv2
