@@ -55,13 +55,11 @@ func TestTypedClientsGetTheDefaultsOfTheSchema(t *testing.T) {
 		td := create(t, nil)
 		spec := td.Spec
 		found := []any{
-			*spec.Economics.FeeBpsBuy, *spec.Economics.FeeBpsSell, *spec.Economics.SlippageBpsLimit,
 			*spec.Economics.BurnShareBps, *spec.Risk.EmergencySlippageBps, spec.Tick.Interval,
 			spec.Oracle.MaxAge, spec.Ledger.Volume.Size.String(),
 		}
 		expect := []any{
-			int32(30), int32(30), int32(10), int32(0),
-			int32(200), v1alpha1.Duration("1m"), v1alpha1.Duration("60s"), "10Gi",
+			int32(0), int32(200), v1alpha1.Duration("1m"), v1alpha1.Duration("60s"), "10Gi",
 		}
 		for i := range expect {
 			if found[i] != expect[i] {

@@ -239,7 +239,7 @@ func TestOmittedSettingsAreDerived(t *testing.T) {
 		"an EVM chain": {`venue: {uniswapV2: {rpcURL: "https://n.test", chainID: 1, base: "0x1", quote: "0x2"}}`,
 			"deadline 30s, lease 2m, quorum 1, age 0s, position 2 for 12, drawdown 200"},
 		"a strategy of one's own": {"strategy: {program: {image: a}}, oracle: {maxAge: 90s}",
-			"deadline 5s, lease 30s, quorum 1, age 7m30s, position 2 for 1000000, drawdown 1000"},
+			"deadline 5s, lease 30s, quorum 1, age 7m30s, position 2 for 2147483647, drawdown 1000"},
 		"all said": {`tick: {deadline: 3s}, lease: {duration: 12s}, oracle: {minQuorum: 3, maxAgeHeld: 7s}, risk: {maxPositionQuantity: "9", ` +
 			`maxPositionTicks: 5, maxDrawdownBps: 50}`,
 			"deadline 3s, lease 12s, quorum 3, age 7s, position 9 for 5, drawdown 50"},

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -57,7 +58,7 @@ func settings(c *config.Config) (all []Setting) {
 	ifSet("risk.maxTradesPerDay", p.Risk.MaxTradesPerDay)
 	ifSet("risk.maxPositionQuantity", p.Risk.MaxPositionQty)
 	ifSet("risk.maxHoldingTime", c.Spans.MaxHoldingTime)
-	if c.Spans.MaxHoldingTime == "" {
+	if c.Spans.MaxHoldingTime == "" && p.Risk.MaxPositionTicks != agentspec.NoHoldingLimit {
 		always("risk.maxPositionTicks", p.Risk.MaxPositionTicks)
 	}
 	for _, r := range c.Resource.Spec.Risk.Rules {

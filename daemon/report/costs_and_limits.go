@@ -3,6 +3,7 @@ package report
 import (
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
@@ -28,7 +29,7 @@ type Limits struct {
 	BreakEvenPrice    string  `json:"breakEvenPrice,omitempty" jsonschema:"a sale of the position below this price loses money, after fees"`
 	FloorPrice        string  `json:"floorPrice,omitempty" jsonschema:"the worst sale price that the loss limits have planned for"`
 	TargetPrice       string  `json:"targetPrice,omitempty" jsonschema:"the position is sold at or above this price"`
-	HoldTicksLeft     uint64  `json:"holdTicksLeft" jsonschema:"a position is sold after at most this many more ticks"`
+	HoldTicksLeft     uint64  `json:"holdTicksLeft" jsonschema:"a position is sold after at most this many more ticks; over a million means no limit"`
 	TradesLeftToday   *uint64 `json:"tradesLeftToday,omitempty" jsonschema:"how many more positions may be opened in this UTC day"`
 	DrawdownLeft      string  `json:"drawdownLeft,omitempty" jsonschema:"a further loss of this much sells, and blocks buys until the user resumes"`
 }
@@ -40,7 +41,7 @@ func limitsOf(p *core.Params, s *core.State, equity fixed.Value) *Limits {
 	l := &Limits{
 		FeeBpsBuy:       p.Costs.FeeBpsBuy,
 		FeeBpsSell:      p.Costs.FeeBpsSell,
-		SlippageBps:     p.Costs.SlippageBps,
+		SlippageBps:     s.SlippageBps(p),
 		Gas:             ifSet(p.Costs.Gas),
 		StopLossBps:     risk.Stops.LossBps,
 		TrailingStopBps: risk.Stops.TrailingBps,
@@ -94,11 +95,14 @@ func (l *Limits) BreakEvenAfterBuy(price fixed.Value) fixed.Value {
 	return breakEven(costs, qty, cost)
 }
 
-// HoldingTimeLeft returns Limits.HoldTicksLeft as a duration. With a position, it leaves out the
-// part of the current interval that has passed. s.Limits must not be nil.
+// HoldingTimeLeft returns Limits.HoldTicksLeft as a duration, or "no limit". With a position, it leaves
+// out the part of the current interval that has passed. s.Limits must not be nil.
 func (s *Status) HoldingTimeLeft(intervalMS int64, now time.Time) string {
 	u := explain.Units{TickMS: intervalMS}
 	ticks := s.Limits.HoldTicksLeft
+	if ticks > agentspec.MostHoldingTicks {
+		return "no limit"
+	}
 	if !u.SlowTicks() || ticks == 0 || s.Limits.EntryPrice == "" || !s.NextTick.After(now) {
 		return u.Span(ticks)
 	}

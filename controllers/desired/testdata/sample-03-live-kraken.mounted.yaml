@@ -39,7 +39,6 @@ spec:
     maxDrawdownBps: 1500
     maxLossPerDay: "6"
     maxPositionQuantity: "0.02"
-    maxPositionTicks: 1000000
     maxTotalLoss: "30"
     stopCheckInterval: 10s
     stopLossBps: 300

@@ -3,7 +3,7 @@ metadata:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 250a09a0ebb06f3710f7515b76ae71260b4db9bceab6696e3da4d28b0dd78c67
-    taudaemon.io/template-digest: 781172a3d2f84afde8f0fcb38664df053fd5d4f1dbd45629d2c8269e7815c843
+    taudaemon.io/template-digest: 478ed07bc5e0151aa1171f0eae4edca4ecd1edd2de3de367c1129991998e2f42
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -135,7 +135,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-f33a7b3d9e
+      name: eth-usd-taud-de43b02dbd
     name: config
   - name: data
     persistentVolumeClaim:

@@ -38,7 +38,6 @@ spec:
     maxDrawdownBps: 1500
     maxLossPerDay: "300"
     maxPositionQuantity: "1"
-    maxPositionTicks: 1000000
     maxTotalLoss: "1500"
     stopCheckInterval: 10s
     stopLossBps: 300

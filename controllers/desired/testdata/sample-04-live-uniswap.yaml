@@ -3,7 +3,7 @@ metadata:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 250a09a0ebb06f3710f7515b76ae71260b4db9bceab6696e3da4d28b0dd78c67
-    taudaemon.io/template-digest: 7e6f8bb15ca171a6b025b8d0327cd360bd9274341b15d668a038f8fa0a19e64b
+    taudaemon.io/template-digest: 166693c35ef91f20e5eebe10fdc155c580d42798f397908d6a68480e7c74503f
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -135,7 +135,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-01d2fda157
+      name: eth-usdc-taud-a65082fd16
     name: config
   - name: data
     persistentVolumeClaim:

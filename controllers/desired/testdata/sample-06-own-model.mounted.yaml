@@ -37,7 +37,6 @@ spec:
     emergencySlippageBps: 200
     maxDrawdownBps: 1500
     maxLossPerDay: "30"
-    maxPositionTicks: 1000000
     maxTotalLoss: "150"
     maxTradesPerDay: 6
     stopCheckInterval: 10s

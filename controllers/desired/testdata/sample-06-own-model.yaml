@@ -3,7 +3,7 @@ metadata:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: paper-ETH-USD
     taudaemon.io/strategy-digest: a7ada3d85adb4555aa16f4c23b5acba2b4b1ac93523a80d97be6b515b80e8926
-    taudaemon.io/template-digest: 3af0218bfc7fc4bae78bb160e80048fc03a0b7620b4c8e3b5e8ab1d4d64c926a
+    taudaemon.io/template-digest: 5f25a16769b8c975ded1af1a71db0f42294925666aa03375c00b2aef3bb12086
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -132,7 +132,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-model-taud-edb184ab77
+      name: eth-model-taud-985538b187
     name: config
   - name: data
     persistentVolumeClaim:

@@ -38,7 +38,6 @@ spec:
     maxDrawdownBps: 1500
     maxLossPerDay: "30"
     maxPositionQuantity: "0.1"
-    maxPositionTicks: 1000000
     maxTotalLoss: "150"
     stopCheckInterval: 10s
     stopLossBps: 300

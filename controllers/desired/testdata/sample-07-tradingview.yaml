@@ -2,7 +2,7 @@ metadata:
   annotations:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 624c77cd4db97dd3c1f3235ca03f909aa7f44773f0b25c96d8ed9527a25d400a
+    taudaemon.io/template-digest: 8bbebccace29e2f87cc7e77b2f3e62221bcadb956dd4aea12c716ef846c45434
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -137,7 +137,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-alerts-taud-5c30de0252
+      name: eth-alerts-taud-476d1cc076
     name: config
   - name: data
     persistentVolumeClaim:

@@ -52,7 +52,8 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			a.Name = "other"
 			a.Spec.Mode = v1alpha1.ModePaper
 		}, ownSpecs: true},
-		"both engines": {edit: func(a *agent) { a.Spec.Engine.Type = v1alpha1.EngineBoth }},
+		"default slippage": {edit: func(a *agent) { a.Spec.Economics.SlippageBpsLimit = nil }},
+		"both engines":     {edit: func(a *agent) { a.Spec.Engine.Type = v1alpha1.EngineBoth }},
 		"only trailing": {edit: func(a *agent) {
 			a.Spec.Risk.StopLossBps = nil
 			a.Spec.Risk.TrailingStopBps = new(int32(500))

@@ -1,10 +1,7 @@
 economics:
   burnShareBps: 0
-  feeBpsBuy: 30
-  feeBpsSell: 30
   gasUnitCost: "0"
   minProfit: "0"
-  slippageBpsLimit: 10
   tradeQuantity: "10"
 engine:
   type: Embedded

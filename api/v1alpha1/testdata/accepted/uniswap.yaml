@@ -1,11 +1,8 @@
 economics:
   burnShareBps: 0
   capital: 1000
-  feeBpsBuy: 30
-  feeBpsSell: 30
   gasUnitCost: 2
   minProfit: "0"
-  slippageBpsLimit: 10
   tradeShareBps: 10000
 engine:
   type: Embedded
