@@ -201,8 +201,12 @@ func TestBackupTarThatIsCutOffFailsToVerify(t *testing.T) {
 	dir := t.TempDir()
 	l, _ := open(t, dir, Options{})
 	fill(t, l, 30)
+	if err := l.writeCheckpoint(0); err != nil {
+		t.Fatal(err)
+	}
+	fill(t, l, 60) // No signature covers these records.
 	var archive bytes.Buffer
-	if err := errors.Join(l.writeCheckpoint(0), l.Close(), BackupTar(dir, &archive)); err != nil {
+	if err := errors.Join(BackupTar(dir, &archive), l.Close()); err != nil {
 		t.Fatal(err)
 	}
 	lastRecord := bytes.LastIndex(archive.Bytes(), []byte(`"seq":`))
@@ -214,5 +218,57 @@ func TestBackupTarThatIsCutOffFailsToVerify(t *testing.T) {
 		if got, err := Verify(out, VerifyOptions{}); err == nil {
 			t.Errorf("cut after %d bytes: expected an error, found %d good records", size, got.Head.Size)
 		}
+	}
+}
+
+func TestBackupStatesItsLength(t *testing.T) {
+	dir := t.TempDir()
+	l, _ := open(t, dir, Options{})
+	defer l.Close()
+	fill(t, l, 10)
+	records, err := os.ReadFile(filepath.Join(dir, segmentName(0)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	lastLine := bytes.LastIndexByte(records[:len(records)-1], '\n') + 1
+	for name, c := range map[string]struct {
+		file string
+		size int // -1 removes the file
+		want string
+	}{
+		"without the last record": {segmentName(0), lastLine, "backup is cut off"},
+		"without the last byte":   {segmentName(0), len(records) - 1, "backup is cut off"},
+		"with a cut length":       {lengthName, 1, "content lost"},
+		"with an empty length":    {lengthName, 0, "content lost"},
+		"without a stated length": {lengthName, -1, ""},
+		"with nothing taken away": {segmentName(0), len(records), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			out := filepath.Join(t.TempDir(), "copy")
+			_, err := Backup(dir, out, nil)
+			if path := filepath.Join(out, c.file); c.size < 0 {
+				err = errors.Join(err, os.Remove(path))
+			} else {
+				err = errors.Join(err, os.Truncate(path, int64(c.size)))
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			restored := filepath.Join(t.TempDir(), "restored")
+			_, verifyErr := Verify(out, VerifyOptions{})
+			_, _, restoreErr := Restore(out, restored, testMs, nil)
+			for _, err := range []error{verifyErr, restoreErr} {
+				var found string
+				if damage, ok := errors.AsType[*CorruptionError](err); ok {
+					found = damage.Problem
+				}
+				if found != c.want || (err == nil) != (c.want == "") {
+					t.Errorf("expected the problem %q, found %v", c.want, err)
+				}
+			}
+			if exists(filepath.Join(restored, lengthName)) {
+				t.Error("expected a restored ledger without a stated length, found one")
+			}
+		})
 	}
 }

@@ -32,6 +32,9 @@ type Space struct {
 	Stop bool `json:"stop"`
 }
 
+// warnSegments is the default of SpaceOptions.Warn, in segments.
+const warnSegments = 16
+
 // The thresholds of free inodes, below which Space.Warn and Space.Stop are set.
 const (
 	warnInodes = 64
@@ -52,7 +55,7 @@ type space struct {
 func (s *space) start(l *Ledger, o SpaceOptions) error {
 	s.options = o
 	if s.options.Warn == 0 {
-		s.options.Warn = 16 * l.segmentBytes
+		s.options.Warn = warnSegments * l.segmentBytes
 	}
 	if s.options.Stop == 0 {
 		s.options.Stop = 4 * l.segmentBytes

@@ -129,3 +129,31 @@ func TestRestoreToAFullDiskSaysSoLong(t *testing.T) {
 		t.Errorf("expected %v, found %v", unix.ENOSPC, err)
 	}
 }
+
+func TestBackupLeavesRoomOnTheLedgersDiskLong(t *testing.T) {
+	tier.Long(t)
+	disk := smallDisk(t, "72m")
+	dir := filepath.Join(disk, "ledger")
+	l, _ := open(t, dir, Options{SegmentBytes: 100_000, sealing: sealNever})
+	defer l.Close()
+	fill(t, l, 1)
+	for range 20 {
+		commit(t, l, KindTick, 1, `{"text":"`+strings.Repeat("x", 50_000)+`"}`)
+	}
+	var err error
+	var out string
+	copies := 0
+	for ; err == nil; copies++ {
+		out = filepath.Join(disk, fmt.Sprint("copy", copies))
+		_, err = Backup(dir, out, nil)
+	}
+	if copies < 2 || !strings.Contains(err.Error(), "Choose a folder on another disk") || exists(out) {
+		t.Errorf("expected some backups, and then a refusal that leaves no folder, found %d and %v", copies-1, err)
+	}
+	if space, err := l.Space(); err != nil || space.Free < 16*DefaultSegmentBytes {
+		t.Errorf("expected no less free space than a default ledger warns of, found %+v and %v", space, err)
+	}
+	if _, err := Backup(dir, filepath.Join(smallDisk(t, "4m"), "copy"), nil); err != nil {
+		t.Errorf("expected a backup to another disk that is just large enough, found %v", err)
+	}
+}

@@ -90,6 +90,10 @@
 // Files in .tmp were left half-written by a crash, and the next Open removes them. Other names that
 // look like segments are rejected; all remaining files are ignored.
 //
+// A backup also holds backup.length: the number of its records in decimal, and an LF. [Verify] rejects
+// a directory with fewer records. The file is not signed, so it reveals a copy that was cut off, and not
+// an attack. A backup without the file is accepted.
+//
 // A proof ([Proof]) is a C2SP tlog-proof with the record's line as extra data.
 //
 // # Guarantees

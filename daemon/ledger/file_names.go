@@ -31,6 +31,7 @@ const (
 
 	nextKeyName  = "ledger.key.next" // exists while RotateKey runs
 	rotationName = "ledger.rotation"
+	lengthName   = "backup.length" // only a backup has it
 )
 
 // spareInodes are the names of empty files that reserve inodes for use on a full disk.
@@ -39,7 +40,9 @@ var spareInodes = []string{
 }
 
 // named lists the files other than segments and the lock.
-var named = []string{manifestName, checkpointName, keyName, publicName, reserveName, nextKeyName, rotationName}
+var named = []string{
+	manifestName, checkpointName, keyName, publicName, reserveName, nextKeyName, rotationName, lengthName,
+}
 
 // isPart reports whether a file of that name is a part of a ledger. The lock file is not.
 func isPart(name string) bool {

@@ -112,6 +112,11 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 	if err := j.complete(); err != nil {
 		return VerifyResult{}, err
 	}
+	if o.Size == 0 {
+		if err := f.checkLength(j.tally.tree.size); err != nil {
+			return VerifyResult{}, err
+		}
+	}
 	result.Head = j.tally.head()
 	if result.Head.Size > 0 {
 		result.Origin = Origin(j.tally.founder)
