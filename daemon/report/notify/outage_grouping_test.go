@@ -62,7 +62,21 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 		},
 		"long candles": {
 			[]fault{{"b", "StopUnconfirmed", 0, 900}, {"b", "StalePrices", 300, 900}, {"a", "LateCandle", 600, 910}},
-			[]string{"40 b problem StopUnconfirmed", "910 b resolved StopUnconfirmed"},
+			[]string{"40 b problem StopUnconfirmed", "600 a problem NoCandles", "900 b resolved StopUnconfirmed",
+				"910 a resolved NoCandles"},
+		},
+		"after a delisting": {
+			[]fault{{"a", "MarketClosed", 0, 999}, {"b", "StalePrices", 215, 300}, {"b", "MarketClosed", 500, 999}},
+			[]string{"30 a problem MarketClosed", "245 b problem StalePrices", "300 b resolved StalePrices",
+				"530 b problem MarketClosed"},
+		},
+		"a late probe, and a relapse": {
+			[]fault{{"a", "StalePrices", 0, 600}, {"b", "StalePrices", 210, 400}, {"b", "MarketClosed", 485, 620}},
+			[]string{"30 a problem StalePrices", "620 a resolved StalePrices"},
+		},
+		"a delisting that begins in an outage": {
+			[]fault{{"ab", "StalePrices", 0, 100}, {"b", "MarketClosed", 50, 950}},
+			[]string{"30 a problem StalePrices", "900 b problem MarketClosed", "950 b resolved MarketClosed"},
 		},
 		"between daily ticks": {
 			[]fault{{"ab", "ProbedStalePrices", 0, 200}, {"a", "StalePrices", 100, 200},
@@ -124,6 +138,39 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 				t.Error(diff)
 			}
 		})
+	}
+}
+
+func TestOutageOfManyMarketsNamesThemInOneMessage(t *testing.T) {
+	shared := &Shared{}
+	var agents []recorder
+	for _, name := range []string{"delisted", "btc", "eth", "sol", "xrp"} {
+		r := newRecorder(t)
+		r.about.Agent = name
+		r.shared = shared
+		agents = append(agents, r)
+	}
+	var got []string
+	for second := int64(0); second < 3*3600; second += 10 {
+		for i, r := range agents {
+			var codes []string
+			if i == 0 {
+				codes = []string{"MarketClosed"}
+			} else if second >= 3600+int64(20*i) && second < 2*3600 {
+				codes = []string{"StalePrices"}
+			}
+			r.show(codes, time.Unix(second, 0))
+		}
+		for _, r := range agents {
+			for _, m := range r.take() {
+				_, others, _ := strings.Cut(m.Text, "also affects")
+				got = append(got, fmt.Sprintf("%d %s %s%s", second, m.Agent, m.Event, others))
+			}
+		}
+	}
+	want := []string{"30 delisted problem", "3650 btc problem", "4540 eth problem btc, sol, xrp.", "7200 eth resolved"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
 	}
 }
 
