@@ -1,12 +1,16 @@
 package report
 
 import (
+	"encoding/json"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
@@ -24,18 +28,12 @@ func (r *Reporter) noteFault(e *loop.TickEvent) {
 		return
 	}
 	anomalies := e.Decision.Anomalies
-	found := slices.IndexFunc(anomalies, func(a core.Anomaly) bool { return a.Code == q.Reason })
-	if spec, _ := q.Culprit(); found >= 0 && r.fault.Cause == "" && spec == "" { // A spec's name says more.
-		a := anomalies[found]
-		r.fault.Detail = clipped(a.Detail)
-		a.Detail = ""
-		r.fault.Cause = clip.Bytes(describeAnomaly(e.Boot, e.Obs, &a, explain.SourceFaults.Unquoted), reportedText)
-	}
+	found := r.noteCause(q, e.Boot, e.Obs, anomalies)
 	if !fault.Of(q.Reason).Persists {
 		return
 	}
 	// Without a position, missing prices are no anomaly. An unknown order is one only at its first tick.
-	r.fault.FaultLasts = found >= 0 || q.Reason == core.OracleStale && !e.Decision.Facts.Fresh.OK ||
+	r.fault.FaultLasts = found || q.Reason == core.OracleStale && !e.Decision.Facts.Fresh.OK ||
 		q.Reason == core.OrderAmbiguous && e.Unresolved != nil
 	switch {
 	case r.fault.FaultLasts || len(anomalies) > 0: // With another fault, the agent is not ready for a release.
@@ -43,6 +41,47 @@ func (r *Reporter) noteFault(e *loop.TickEvent) {
 	case q.Reason == core.NoVerdict && e.EngineNeverWorked: // A Tau binary that is starting may yet fail again.
 	case r.fault.FaultEndedMillis == 0:
 		r.fault.FaultEndedMillis = e.Obs.MS
+	}
+}
+
+// noteCause keeps the facts of the first anomaly that has the quarantine's reason. It reports whether one of
+// these anomalies has that reason.
+func (r *Reporter) noteCause(q *core.Quarantine, boot *core.Boot, obs *core.Observation, all []core.Anomaly) bool {
+	found := slices.IndexFunc(all, func(a core.Anomaly) bool { return a.Code == q.Reason })
+	if spec, _ := q.Culprit(); found >= 0 && r.fault.Cause == "" && spec == "" { // A spec's name says more.
+		a := all[found]
+		r.fault.Detail = clipped(a.Detail)
+		a.Detail = ""
+		r.fault.Cause = clip.Bytes(describeAnomaly(boot, obs, &a, explain.SourceFaults.Unquoted), reportedText)
+	}
+	return found >= 0
+}
+
+// RecallQuarantine reads the facts of a quarantine that an earlier run began from the ledger in dir, whose
+// newest boot record is boot. If the tick's record is gone or can't be read, the report names only the kind of
+// fault. Call it after Continue.
+func (r *Reporter) RecallQuarantine(dir string, boot *core.Boot, q *core.Quarantine) {
+	if !q.Active || boot == nil {
+		return
+	}
+	if r.fault.Incident != q.Incident {
+		r.fault = v1alpha1.QuarantineReport{Incident: q.Incident}
+	}
+	began, err := strconv.ParseUint(strings.TrimPrefix(q.Incident, "q"), 10, 64)
+	if err != nil || r.fault.Cause != "" {
+		return
+	}
+	rec, err := ledger.Newest(dir, ledger.KindTick, func(rec *ledger.Record) bool {
+		var t struct{ Tick uint64 }
+		return json.Unmarshal(rec.Body(), &t) == nil && t.Tick <= began
+	})
+	var tick core.Tick
+	if err != nil || rec == nil || json.Unmarshal(rec.Body(), &tick) != nil {
+		return
+	}
+	if tick.Obs != nil && tick.Quarantine.Incident == q.Incident {
+		tick.Obs.MS = rec.UnixMilli
+		r.noteCause(q, boot, tick.Obs, tick.Anomalies)
 	}
 }
 
