@@ -13,6 +13,7 @@
 //
 // # Limitations
 //
-// The queues are in memory. A crash loses them, and a full one drops its least urgent notifications. One
-// whose response is lost may arrive twice. The ledger is the complete record.
+// The queues are in memory. A restart loses them, except for the buys and sales: see undelivered_trades.go. A
+// full queue drops its least urgent notifications. A notification may arrive twice if its response is lost,
+// or if the process ends before it has saved the arrival. The ledger is the complete record.
 package notify

@@ -17,6 +17,8 @@ type Shared struct {
 	// senders and monitors are keyed by destination.
 	senders  map[string]*sender
 	monitors map[string]*monitor
+	// cursors is keyed by file.
+	cursors map[string]*cursor
 	// open has the Notifiers that are not closed yet.
 	open map[*Notifier]bool
 }

@@ -24,6 +24,9 @@ type owner struct {
 	texts      []string
 	heartbeats int
 	lastBeat   time.Time
+	// After the message of a buy, the receiver hangs for outageAfterBuy, which is until downUntil.
+	outageAfterBuy time.Duration
+	downUntil      time.Time
 }
 
 func (w *world) serveHook(r *http.Request, body []byte) {
@@ -34,8 +37,15 @@ func (w *world) serveHook(r *http.Request, body []byte) {
 		w.owner.heartbeats++
 		w.owner.lastBeat = time.Now()
 	case "POST /events":
+		if time.Now().Before(w.owner.downUntil) {
+			w.wait(r.Context().Done())
+			return
+		}
 		var n notify.Notification
 		check(json.Unmarshal(body, &n))
+		if n.Event == notify.Bought && w.owner.outageAfterBuy > 0 {
+			w.owner.downUntil = time.Now().Add(w.owner.outageAfterBuy)
+		}
 		w.logf("NOTIFIED %s", n.Text)
 		w.owner.texts = append(w.owner.texts, n.Text)
 		w.owner.events = append(w.owner.events, strings.TrimSuffix(string(n.Event)+":"+n.Reason, ":"))
