@@ -14,7 +14,7 @@ updates:
         patterns: ["*"]
         exclude-patterns: [k8s.io/*, sigs.k8s.io/*]
   - package-ecosystem: npm
-    directories: [/hack/test/integration/browser, /hack/test/integration/evm]
+    directories: [/hack/linters, /hack/test/integration/browser, /hack/test/integration/evm]
     schedule: {interval: monthly}
     cooldown: {default-days: 7}
   - package-ecosystem: pip

@@ -160,6 +160,15 @@ var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, 
 		"actionlint_1.7.12_"+runtime.GOOS+"_"+runtime.GOARCH+".tar.gz", "actionlint_1.7.12_checksums.txt")},
 	conda: []string{"actionlint=1.7.12"},
 }, {
+	// Other versions of these two have other rules, so a copy in PATH is not used.
+	name: "ruff", programs: []string{"ruff"}, variable: "RUFF_DIR", conda: []string{"ruff=0.16.9"},
+}, {
+	name: "mypy", programs: []string{"mypy"}, variable: "MYPY_DIR", conda: []string{"mypy=2.3.0", "python=3.11"},
+}, {
+	// ESLint needs a newer Node.js than Debian 12 has.
+	name: "node", programs: []string{"node", "npm"}, versionFlag: "--version", oldest: "v22.18",
+	conda: []string{"nodejs=22.22.3"},
+}, {
 	// A mkdocs in PATH needs the theme Material in its own Python environment.
 	name: "mkdocs", programs: []string{"mkdocs"}, versionFlag: "--version", oldest: "v1.6",
 	conda: []string{
