@@ -23,7 +23,12 @@ import (
 //  4. If one agent can't start and none has a position to protect, none starts.
 //  5. A holder whose file is gone may have belonged to another file, so it is not started. If the
 //     process then refuses to start, that holder's owner is notified.
-//  6. The file can't start a Live agent whose edited limit looks like a percentage: see hold_back_mistyped_limits.go.
+//  6. The file can't start a Live agent whose new limit looks like a percentage: see hold_back_mistyped_limits.go.
+//  7. An agent with spec.suspend only guards its position. Without one it does not start, but the other
+//     agents of the file do.
+
+// errSuspended is the Fault of rule 7.
+var errSuspended = errors.New("spec.suspend is true, so the agent buys nothing; to trade, remove it and restart")
 
 // plan is the agents of a process.
 type plan struct {
@@ -70,8 +75,22 @@ func newPlan(path string, m config.Machine) *plan {
 		}
 	}
 	p.holdMistypedLimits(m)
+	p.holdSuspended()
 	p.introduce()
 	return p
+}
+
+// holdSuspended applies rule 7. If every agent is suspended, they all stay, so that refusal names the cause.
+func (p *plan) holdSuspended() {
+	for _, m := range p.members {
+		if m.Fault == nil && m.Config.Suspended {
+			m.Fault = errSuspended
+		}
+	}
+	idle := func(m *agent.Member) bool { return m.Config.Suspended && !m.MayHold() }
+	if running := slices.DeleteFunc(slices.Clone(p.members), idle); len(running) > 0 {
+		p.members = running
+	}
 }
 
 // noteOrphan remembers an agent of another file, if it holds a position and that file is gone.

@@ -59,6 +59,11 @@ func Run(ctx context.Context, m config.Machine, o agent.Options) error {
 	log := o.Host.NewLogger(queue, level)
 	logging.SetDefault(log)
 	p.logSums(o.Manifest, m, log)
+	for _, c := range p.configs {
+		if c.Suspended {
+			log.Info(errSuspended.Error(), "agent", c.Name)
+		}
+	}
 	if p.missing != nil {
 		log.Error(p.missing, "not every agent of the file runs, so no heartbeat is sent")
 	}

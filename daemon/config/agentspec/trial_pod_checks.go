@@ -45,8 +45,12 @@ const MostMistypedBps = 50
 
 // EditedLimits returns which of the limits above an edit sets to a new value. A limit that the edit
 // removes is not among them. Of takeProfitAfter, only values up to MostMistypedBps count, so that a
-// small value which is already in force does not hold back an edit of another row.
+// small value which is already in force does not hold back an edit of another row. A switch to mode
+// Live sets every limit, because none was in force for real money.
 func EditedLimits(before, after *v1alpha1.TauDaemonSpec) (fields []string) {
+	if before.Mode != v1alpha1.ModeLive && after.Mode == v1alpha1.ModeLive {
+		before = &v1alpha1.TauDaemonSpec{}
+	}
 	compare := func(field string, was, is *int32) {
 		if is != nil && !ptr.Equal(was, is) {
 			fields = append(fields, field)

@@ -125,6 +125,6 @@ func TestLimitInPercentForSeveralMarketsSendsNoOrder(t *testing.T) {
 		if got := orders(); got != before || before == 0 {
 			t.Errorf("want the %d orders from before the edit, got %d", before, got)
 		}
-		a.expectLog("For 3 %, write 300. Or force the edit with taud run --accept-limits stopLossBps=3")
+		a.expectLog("For 3 %, write 300. If you meant that, use taud run --accept-limits stopLossBps=3")
 	})
 }

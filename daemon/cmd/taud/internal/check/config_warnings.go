@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -71,7 +72,7 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 	full := FullWorthAt(&c.Params, price)
 	most, _ := fullWorth(ctx, s)
 	exposure := CutWorth(&c.Params, most)
-	all = append(all, agent.TinyLimits(c, exposure).Warnings()...)
+	all = append(all, agentspec.TinyLimits(&c.Resource.Spec, exposure).Warnings()...)
 	switch {
 	case tiny || source != "" && full < leastWorth:
 		all = append(all, fmt.Sprintf("spec.economics.%s: the order size is below the minimum of any exchange (%s)",

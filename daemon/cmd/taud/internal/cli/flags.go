@@ -69,7 +69,7 @@ func DaemonFlags(a *AgentFlags, f *pflag.FlagSet) {
 		"start this new Live agent, such as btc/live-BTC-USD, with unused loss limits, although another agent has "+
 			"lost money with the same API key")
 	f.StringSliceVar(&m.AcceptLimits, "accept-limits", nil,
-		"apply these edited limits of a Live agent although they look like percentages, such as "+
+		"apply these new limits of a Live agent although they look like percentages, such as "+
 			"stopLossBps=30,maxDrawdownBps=50")
 	f.BoolVar(&m.FreezeAtLimit, "freeze-at-limit", false,
 		"stop playing recorded prices once the daily loss limit has blocked a buy, as make try does")

@@ -1,10 +1,10 @@
-package agent
+package agentspec_test
 
 import (
 	"fmt"
+	"regexp"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
@@ -19,7 +19,7 @@ func TestMistypedLimitsAreOnlyTheEditedOnesOfALiveAgent(t *testing.T) {
 		aged   = "risk: {takeProfitAfter: [{ticks: 0, bps: 500}, {ticks: 9, bps: 2}]}\n"
 		passes = "^<nil>$"
 	)
-	live := fmt.Sprintf(krakenVenue, nobodyListens) + usual + "economics: {tradeQuantity: 1}\n" +
+	live := "venue: {kraken: {}}\n" + usual + "economics: {tradeQuantity: 1}\n" +
 		"oracle: {exchanges: [Kraken]}\nrisk: {stopLossBps: 300}"
 	for name, c := range map[string]struct{ before, edit, want string }{
 		"a stop": {"", "risk: {stopLossBps: 3}", "^spec.risk.stopLossBps: 3 is only 0.03 %, " +
@@ -46,14 +46,16 @@ func TestMistypedLimitsAreOnlyTheEditedOnesOfALiveAgent(t *testing.T) {
 		"limits in other units":   {"", "risk: {cooldownTicks: 0, maxTradesPerDay: 3}", passes},
 		"on paper":                {"mode: Paper", tiny, passes},
 		"to Paper":                {"", tiny + "mode: Paper", passes},
-		"to Live":                 {tiny + "mode: Paper", "mode: Live", passes},
+		"to Live":                 {tiny + "mode: Paper", "mode: Live", "stopLossBps: 3 is"},
 		"to Live with a typo":     {"mode: Paper", tiny + "mode: Live", "stopLossBps: 3 is"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			before := configtest.New(t, config.Machine{}, live, c.before)
-			after := configtest.New(t, config.Machine{}, live, c.before, c.edit)
-			edited := agentspec.EditedLimits(&before.Resource.Spec, &after.Resource.Spec)
-			expectMatch(t, MistypedLimits(after, edited).Err(), c.want)
+			before := &configtest.Resource(configtest.Manifest(configtest.Live, live, c.before)).Spec
+			after := &configtest.Resource(configtest.Manifest(configtest.Live, live, c.before, c.edit)).Spec
+			got := fmt.Sprint(agentspec.MistypedLimits(after, agentspec.EditedLimits(before, after)).Err())
+			if !regexp.MustCompile(c.want).MatchString(got) {
+				t.Errorf("want an error that matches %q, got %s", c.want, got)
+			}
 		})
 	}
 }
