@@ -16,5 +16,6 @@
 //
 // The orders' sizes, prices and timeouts are the rehearsal's, not the manifest's.
 // Whether a stop or a plain sell fills is up to the market. Nothing is sold while an order has an
-// unknown status. The trade is in no ledger, so no loss limit counts it.
+// unknown status. The trade is in no ledger, so no loss limit counts it. It has a file in the state
+// folder, from which taud trades lists it.
 package rehearsal

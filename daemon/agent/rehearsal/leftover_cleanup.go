@@ -65,7 +65,8 @@ func (r *run) cleanUp(ctx context.Context) string {
 		lines = append(lines, fmt.Sprintf("%s for %s is %s, with %s known to be filled",
 			&o, r.coins(o.Qty), inWords(o.Result), r.coins(o.Booked.Qty)))
 	}
-	return strings.Join(append(lines, errors.Join(problem, err, r.save()).Error(),
+	unsaved := errors.Join(r.save(), r.saveTrade(r.Dir, "it did not finish, so it may have had more fills"))
+	return strings.Join(append(lines, errors.Join(problem, err, unsaved).Error(),
 		r.remedy()+" and then delete "+JournalIn(r.Dir)), "\n")
 }
 
@@ -156,6 +157,9 @@ func (r *run) finish(ctx context.Context) (string, error) {
 	left := "no order and no coins are left"
 	if coins > 0 {
 		left = fmt.Sprintf("no order is left, and %s stays as dust, which is too little to sell", r.coins(coins))
+	}
+	if err := r.saveTrade(r.Dir, ""); err != nil {
+		r.warnOnce("trade", err.Error())
 	}
 	return left, os.Remove(JournalIn(r.Dir))
 }

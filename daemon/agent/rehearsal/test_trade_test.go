@@ -56,6 +56,7 @@ func TestRehearsalLeavesNothing(t *testing.T) {
 			r.expect(r.run(r.t.Context()), c.want)
 			r.expectOrders(c.orders)
 			r.expectClean()
+			r.expectTrades(min(c.orders, 1))
 			if n := r.kraken.Exceeded(); n > 0 {
 				r.t.Errorf("want no call beyond the rate limit, got %d", n)
 			}

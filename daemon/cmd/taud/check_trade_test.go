@@ -6,6 +6,8 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -63,9 +65,20 @@ func TestCheckTradesOnlyWithConsentAndAnIdleAgentLong(t *testing.T) {
 		t.Errorf("expected a transcript with the steps and without the key, found %s", text)
 	}
 
+	listed := func(want string, flags ...string) {
+		t.Helper()
+		code, stdout, stderr := exited(t, taud(t, slices.Concat([]string{"trades"}, flags, n.flags())...))
+		if code != exitGood || !regexp.MustCompile(want).MatchString(stdout) {
+			t.Errorf("expected %q, found exit code %d:\n%s%s", want, code, stdout, stderr)
+		}
+	}
+	listed(`\nrehearsal +20.*\n\nrealized PnL 0\.0+ USDT;.*; PnL of rehearsals -0\.\d+ USDT`)
+	listed(`\nrehearsal,20[^,]+,20[^,]+,ETH,USDT,0\.00.*,live,.*\n$`, "--csv")
+
 	stop := n.run()
 	trade("y\n", exitUnsaid, "is running")
 	stop()
+	listed(`\nrehearsal,.*\n(closed,.*\n)*open,`, "--csv")
 	trade("y\n", exitUnsaid, "holds a position")
 }
 

@@ -8,12 +8,14 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
@@ -23,21 +25,49 @@ type tradeList interface {
 	WriteCSV(out, warn io.Writer) error
 }
 
-// tradesIn returns the trades of a ledger. If its agent is running, an open trade includes its
-// unrealized PnL.
+// tradesIn is tradesOf for the ledger in a folder, which may belong to no agent.
 func tradesIn(ctx context.Context, a *cli.AgentFlags, ledgerDir string) (*trades.List, error) {
-	list, err := trades.Read(ctx, ledgerDir)
-	if err != nil || list.Held == 0 {
-		return list, err
-	}
 	agents, _ := a.Agents() // the ledger may be any folder
 	for _, each := range agents {
-		if each.LedgerDir == ledgerDir {
-			status := statusOf(ctx, a, each)
-			list.ShowOpenResult(status.OpenResult(time.Now()))
+		if state.Canonical(each.LedgerDir) == state.Canonical(ledgerDir) {
+			return tradesOf(ctx, a, each)
 		}
 	}
+	return trades.Read(ctx, ledgerDir)
+}
+
+// tradesOf returns the trades of an agent's ledger and of its rehearsals. If the agent is running, an open
+// trade includes its unrealized PnL.
+func tradesOf(ctx context.Context, a *cli.AgentFlags, of *state.Agent) (*trades.List, error) {
+	if list := onlyRehearsals(of); list != nil {
+		return list, nil
+	}
+	list, err := trades.Read(ctx, of.LedgerDir)
+	if err != nil {
+		return nil, err
+	}
+	list.AddRehearsals(of.Dir)
+	if list.Held != 0 {
+		status := statusOf(ctx, a, of)
+		list.ShowOpenResult(status.OpenResult(time.Now()))
+	}
 	return list, nil
+}
+
+// onlyRehearsals returns the trades of an agent that has rehearsed but has no ledger, and otherwise nil.
+func onlyRehearsals(of *state.Agent) *trades.List {
+	missing := cli.CheckLedger(of)
+	if missing == nil {
+		return nil
+	}
+	list := &trades.List{Name: of.Name, Mode: strings.TrimPrefix(of.Mode, agentspec.Live+"-")}
+	list.Base, list.Quote, _ = strings.Cut(string(of.Market), "/")
+	list.AddRehearsals(of.Dir)
+	if len(list.Rows) == 0 {
+		return nil
+	}
+	list.Warnings = append(list.Warnings, missing.Error()) // The ledger may have been lost.
+	return list
 }
 
 // readTrades returns the trades of the agents whose ledgers can be read, and an error for the others.
@@ -46,7 +76,7 @@ func readTrades(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (
 	var unread []string
 	var failed error
 	for _, each := range agents {
-		list, err := tradesIn(ctx, a, each.LedgerDir)
+		list, err := tradesOf(ctx, a, each)
 		if err != nil {
 			unread = append(unread, cmp.Or(string(each.Market), each.Name))
 			failed = errors.Join(failed, cmp.Or(cli.CheckLedger(each), fmt.Errorf("%s: %w", each.Identity, err)))
@@ -82,8 +112,22 @@ func tradesCommand() *cobra.Command {
 	c.Flags().BoolVar(&asCSV, "csv", false, "print CSV with exact amounts, for a spreadsheet or a tax tool")
 	cli.JSONFlag(c, &asJSON)
 	c.MarkFlagsMutuallyExclusive("csv", "json")
-	return a.OnLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
+	onLedgers := a.OnLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
 		all, err := readTrades(c.Context(), &a, slices.Concat(named, others))
 		return cli.AsCheckFailure(errors.Join(show(c, all), err))
-	})
+	}).RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if len(args) > 0 || cli.ListsAgents(c) {
+			return onLedgers(c, args)
+		}
+		// A rehearsal usually comes before the agent's first run, and so before its ledger.
+		named, _ := a.LocateAll() // onLedgers reports the error.
+		if len(named) == 1 && (!a.NamesPortfolio() || len(state.Others(a.DataDir(), named)) == 0) {
+			if list := onlyRehearsals(named[0]); list != nil {
+				return show(c, list)
+			}
+		}
+		return onLedgers(c, args)
+	}
+	return c
 }

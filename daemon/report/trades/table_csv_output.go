@@ -253,5 +253,8 @@ func (l *List) sums(money func(fixed.Value) string) string {
 	if l.Held != 0 {
 		fmt.Fprintf(w, "; %s still held", in(rounded(l.Held), l.Base))
 	}
+	if pnl, found := l.rehearsalPnL(); found {
+		fmt.Fprintf(w, "; PnL of rehearsals %s, which these sums leave out", in(money(pnl), l.Quote))
+	}
 	return w.String()
 }
