@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -19,6 +20,9 @@ import (
 //     order has filled, its loss would count in no limit.
 //   - If the list can't be read, the buy is not submitted either. Its signal then waits as during
 //     startup reconciliation, until a poll has read the list.
+//   - The list has a tick.deadline of its own. With one deadline for the balances and the list, nothing could
+//     be bought at a slow exchange, and a longer tick.deadline would delay exits. The buy gets that extra time
+//     only while its prices are within their maximum age, and never during a shutdown.
 //   - An order of our own ledger is never a stray, because a busy exchange may list it for minutes after
 //     its end. It is ignored for endedGrace after the venue has confirmed that end. Later its own status
 //     decides: buys wait until it has ended, and the owner is told once if it is really open.
@@ -29,7 +33,10 @@ const (
 	rememberedOrders = 1024
 )
 
-var errStray = errors.New("an agent's order is open in this market, and the ledger lacks it")
+var (
+	errStray    = errors.New("an agent's order is open in this market, and the ledger lacks it")
+	errStopping = errors.New("the daemon is stopping, and has not checked the open orders")
+)
 
 // strayCheck is the state of that rule.
 type strayCheck struct {
@@ -57,7 +64,9 @@ type openOrders struct {
 }
 
 // waits reports whether buys wait for another list of the open orders.
-func (c *strayCheck) waits() bool { return c.err != nil && !errors.Is(c.err, errStray) }
+func (c *strayCheck) waits() bool {
+	return c.err != nil && !errors.Is(c.err, errStray) && !errors.Is(c.err, errStopping)
+}
 
 // index returns the position of an order in ended, or -1.
 func (c *strayCheck) index(id string) int {
@@ -86,6 +95,35 @@ func (e *Executor) listsOpenOrders() (venue.StopOrders, bool) {
 	_, simulated := e.Venue.(venue.Simulator)
 	v, lists := e.Venue.(venue.StopOrders)
 	return v, lists && !simulated
+}
+
+// PrepareBuy calls CheckOpenOrders with a deadline of its own, and returns the time that does not count
+// towards the tick's deadline. The context tick ends at that deadline, and running ends when a shutdown begins.
+// quotes are the prices behind the buy.
+func (e *Executor) PrepareBuy(tick, running context.Context, quotes []guard.Quote) time.Duration {
+	if _, lists := e.listsOpenOrders(); !lists {
+		return 0
+	}
+	asked := e.Clock.Boot()
+	ctx, cancel := e.Clock.WithTimeout(context.WithoutCancel(tick), e.readTimeout())
+	defer cancel()
+	// A shutdown waits for the list only until the tick's deadline.
+	defer context.AfterFunc(running, func() { context.AfterFunc(tick, cancel) })()
+	e.CheckOpenOrders(ctx)
+	if running.Err() != nil {
+		if e.strays.waits() { // The shutdown would otherwise read the list again.
+			e.strays.err = errStopping
+		}
+		return 0
+	}
+	if e.VenueLatency().Slow {
+		e.Renew()
+	}
+	fresh, err := guard.Freshness(e.Params.Freshness, quotes, e.Clock.Wall().UnixMilli())
+	if err != nil || !fresh.OK {
+		return 0
+	}
+	return min(e.Clock.Boot()-asked, e.Tick.Deadline) // The machine may have slept during the request.
 }
 
 // CheckOpenOrders reads the open orders for the buy that follows. Call it only while the agent has

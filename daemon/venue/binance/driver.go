@@ -147,12 +147,7 @@ func (d *driver) read(ctx context.Context) (a core.Account, err error) {
 	a.Lot = d.symbol.lot
 	a.MarketStatus = d.marketStatus()
 	a.StopBandBps = d.symbol.stopBandBps()
-	asked := d.clock.Wall().UnixMilli()
-	if server, err := d.sync(ctx); err == nil {
-		a.Server = server
-		a.Asked = asked
-		a.Received = d.clock.Wall().UnixMilli()
-	}
+	d.reportClock(ctx, &a)
 	account, err := call(ctx, d.client, d.api.NewGetAccountService().Do)
 	if err == nil && account.Balances == nil { // an empty account has an empty list
 		err = errMalformed
@@ -188,6 +183,19 @@ func (d *driver) read(ctx context.Context) (a core.Account, err error) {
 	d.rates = sdk.CommissionGroup(account.CommissionRates)
 	d.takerRate = new(amounts).parse(d.rates.Taker)
 	return a, nil
+}
+
+// reportClock sets the clock fields of a, if the exchange's clock can be read in time.
+func (d *driver) reportClock(ctx context.Context, a *core.Account) {
+	if d.skipsOptional(ctx) {
+		return
+	}
+	asked := d.clock.Wall().UnixMilli()
+	if server, err := d.sync(ctx); err == nil {
+		a.Server = server
+		a.Asked = asked
+		a.Received = d.clock.Wall().UnixMilli()
+	}
 }
 
 // Bid implements venue.Bidder. It costs 2 request weight, and fails rather than use the reserve for

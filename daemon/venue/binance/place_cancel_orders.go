@@ -127,7 +127,7 @@ func (d *driver) refresh(ctx context.Context, side core.Side) error {
 		defer cancel()
 		d.updateAverage(ctx)
 	}
-	if !d.within(d.syncedAt, fresh) {
+	if !d.within(d.syncedAt, fresh) && !d.skipsOptional(ctx) {
 		_, _ = d.sync(ctx) // otherwise the last offset applies
 	}
 	return nil

@@ -168,7 +168,7 @@ func (d *driver) Refresh(ctx context.Context, why spot.RefreshReason) error {
 // learn reads the symbol's description if it is due. After an error the earlier one stays in use,
 // so it fails only if there is none.
 func (d *driver) learn(ctx context.Context) error {
-	if d.symbol.status == trading && d.within(d.symbol.readAt, symbolAge) {
+	if d.symbol.status == trading && (d.within(d.symbol.readAt, symbolAge) || d.skipsOptional(ctx)) {
 		return nil
 	}
 	if err := d.readSymbol(ctx); err != nil && d.symbol.status == "" {
@@ -192,7 +192,9 @@ func (d *driver) readSymbol(ctx context.Context) error {
 	}
 	ctx, cancel := withOptionalTimeout(ctx)
 	defer cancel()
-	return d.fetchSymbol(ctx)
+	err := d.fetchSymbol(ctx)
+	d.noteOptional(ctx, err)
+	return err
 }
 
 func (d *driver) fetchSymbol(ctx context.Context) error {

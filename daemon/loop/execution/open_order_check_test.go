@@ -1,0 +1,47 @@
+package execution_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// slowList is an exchange whose list of open orders takes some time.
+type slowList struct {
+	*exchangeVenue
+	takes time.Duration
+}
+
+func (v slowList) OpenOrders(ctx context.Context) ([]venue.OpenOrder, error) {
+	v.rig.now += v.takes
+	return v.exchangeVenue.OpenOrders(ctx)
+}
+
+// The tick's deadline is 2 s, and the list is requested after 1 s.
+func TestListOfOpenOrdersHasADeadlineOfItsOwn(t *testing.T) {
+	for name, c := range map[string]struct {
+		takes, maxAge time.Duration
+		requests      string
+	}{
+		"the list takes its whole deadline":  {2 * time.Second, 3 * time.Second, "OD"},
+		"the price expires meanwhile":        {2 * time.Second, 3*time.Second - time.Millisecond, "O"},
+		"the machine sleeps during the list": {time.Hour, 24 * time.Hour, "O"},
+	} {
+		r := newRig()
+		r.Venue = slowList{r.useExchange(), c.takes}
+		r.Params.Freshness = guard.FreshnessLimits{MinQuorum: 1, MaxAgeMS: []int64{c.maxAge.Milliseconds()}}
+		quotes := []guard.Quote{{Price: 100 * fixed.One, Published: r.Clock.Wall().UnixMilli()}}
+		r.now = time.Second
+		excused := r.PrepareBuy(t.Context(), t.Context(), quotes)
+		r.open(core.Buy)
+		must(t, r.Submit(excused))
+		if r.requests != c.requests {
+			t.Errorf("%s: want the requests %q, got %q", name, c.requests, r.requests)
+		}
+	}
+}
