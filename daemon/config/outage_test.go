@@ -24,7 +24,7 @@ func TestOutageRuleIsTheSameOnAHostAndInAPod(t *testing.T) {
 		live + own + "oracle: {maxAgeHeld: 0s}":    {},
 		live + own + "risk: {exchangeStop: false}": {GraceMS: 300_000},
 		own:          {GraceMS: 300_000},
-		own + kraken: {GraceMS: 300_000, Hold: core.HoldOnPaper},
+		own + kraken: {GraceMS: 300_000, Hold: core.HoldWithStop},
 		own + kraken + "risk: {exchangeStop: false}": {GraceMS: 300_000},
 		own + "risk: {exchangeStop: true}":           {GraceMS: 300_000, Hold: core.HoldWithStop},
 	} {

@@ -17,7 +17,7 @@ import (
 var notInTheBooks = []string{
 	"SellTried", "Refusals", "Resolved", "Foreign",
 	"StopTerms", "Signal", "Request", "Config", "Specs", "ExitRule", "ExitMS",
-	"DeniedUntil", "IntervalMS", "CooldownConverted", "StaleMS",
+	"DeniedUntil", "IntervalMS", "CooldownConverted", "StaleMS", "Gap",
 	"Journal", // replay/other_logic_versions.go carries it over from the snapshots and the books
 }
 

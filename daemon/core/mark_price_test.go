@@ -113,7 +113,7 @@ func TestBuyNeedsItsOwnQuorum(t *testing.T) {
 	w.tick(last)
 	o := w.observe("")
 	o.Proposal = wants(core.Long)
-	w.params.Outage = core.OutageParams{GraceMS: 1000, Hold: core.HoldOnPaper}
+	w.params.Outage = core.OutageParams{GraceMS: 1000}
 	if d := w.tick(o); d.Action != nil || d.Facts.Fresh.OK || !d.Healthy {
 		t.Fatalf("expected stale prices that only block the buy, found %+v", d)
 	}

@@ -18,7 +18,7 @@ func guardedHolder(t *testing.T) *world {
 	t.Helper()
 	p := ownStrategy()
 	p.Risk.Stops = guard.StopLimits{LossBps: 300, ProfitBps: 1000}
-	p.Outage = core.OutageParams{GraceMS: 1000, Hold: core.HoldOnPaper}
+	p.Outage = core.OutageParams{GraceMS: 1 << 40}
 	return holder(t, p)
 }
 

@@ -7,7 +7,9 @@ package core
 //     RiskPolicy with maxPriceAge and without requireExchangeStop forbids it.
 //  3. Any other position is kept until an outage has lasted OutageParams.GraceMS: see IsOutage. Then
 //     OracleStale sells it. With a grace of 0, the first such tick does. When a stop that kept the
-//     position is cancelled, the grace begins again, so that there is time to place the next one.
+//     position is cancelled, the grace begins again, so that there is time to place the next one. It
+//     also begins again at each tick at which the venue can take no sell. An exit can't be withdrawn, so
+//     the position would otherwise be sold after an outage of the whole network, at fresh prices.
 //
 // The remaining sources and the venue's bid still mark a position that is kept, and every other exit
 // still applies. A missing response does not count as silence, unless Facts.ExitQuorum holds.
@@ -26,14 +28,9 @@ type OutageParams struct {
 // keeps none.
 type OutageHold string
 
-const (
-	// HoldWithStop keeps a position until its exchange stop is known to be gone. No sell could be
-	// submitted while that order's status is unknown anyway.
-	HoldWithStop OutageHold = "stop"
-	// HoldOnPaper keeps a Paper agent's position. It applies if the agent would have an exchange
-	// stop in Live mode.
-	HoldOnPaper OutageHold = "paper"
-)
+// HoldWithStop keeps a position until its exchange stop is known to be gone. No sell could be
+// submitted while that order's status is unknown anyway.
+const HoldWithStop OutageHold = "stop"
 
 // IsOutage reports whether a reading counts towards the grace. fresh is its quorum for a buy, and confirmed
 // is as in Facts.PriceConfirmed. While two sources confirm the price, every exit works, so a strict quorum
@@ -46,8 +43,7 @@ func (p *Params) IsOutage(fresh, confirmed bool) bool {
 
 // OutlastsOutage reports whether the position is kept however long the oracle has no quorum.
 func (s *State) OutlastsOutage(p *Params) bool {
-	hold := s.OutageHold(p)
-	return hold == HoldWithStop && s.Stop() != nil || hold == HoldOnPaper && s.Holds()
+	return s.OutageHold(p) == HoldWithStop && s.Stop() != nil
 }
 
 // OutageHold returns the configured OutageHold, or none if the RiskPolicy forbids it.

@@ -24,7 +24,6 @@ func TestOutageKeepsAPositionByItsGraceOrItsStop(t *testing.T) {
 		{name: "no stop", staleMS: 3000, hold: core.HoldWithStop},
 		{name: "an unconfirmed stop", staleMS: 3000, hold: core.HoldWithStop, stop: core.StopPendingNew, want: true},
 		{name: "a lost cancel", staleMS: 3000, hold: core.HoldWithStop, stop: core.StopPendingCancel, want: true},
-		{name: "paper", staleMS: 3000, hold: core.HoldOnPaper, want: true},
 		{name: "maxPriceAge", staleMS: 3000, hold: core.HoldWithStop, stop: core.StopWorking, limits: bounded},
 		{name: "maxPriceAge within the grace", staleMS: 2999, limits: bounded, want: true},
 		{
@@ -62,7 +61,7 @@ func TestExtraTicksCountNoSilenceOfAnInbox(t *testing.T) {
 func TestOutageCountsNoSilence(t *testing.T) {
 	p := ownStrategy()
 	p.Strategy.SilentTicks = 1
-	p.Outage.Hold = core.HoldOnPaper
+	p.Outage.GraceMS = 1 << 40
 	for price, wantSell := range map[string]bool{"": false, "100": true} {
 		w := holder(t, p)
 		o := w.observe(price)
@@ -76,7 +75,7 @@ func TestOutageCountsNoSilence(t *testing.T) {
 func TestStrictQuorumExcusesNoSilence(t *testing.T) {
 	p := ownStrategy()
 	p.Strategy.SilentTicks = 1
-	p.Outage.Hold = core.HoldOnPaper
+	p.Outage.GraceMS = 1 << 40
 	for prices, wantSell := range map[string]bool{"100 100 -": true, "100 - -": false} {
 		w := holder(t, p)
 		var sell *core.Action

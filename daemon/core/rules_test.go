@@ -128,7 +128,7 @@ func TestPriceFallSellsOnlyAtAPriceWithAQuorum(t *testing.T) {
 
 func TestPriceRuleSellsDespiteAStrictQuorum(t *testing.T) {
 	p := ownStrategy()
-	p.Outage.Hold = core.HoldOnPaper
+	p.Outage.GraceMS = 1 << 40
 	falls := rules.Source{Name: "falls", When: "fall(price, 1h) >= 1%", Exit: true}
 	p.OwnerRules, _ = rules.Compile([]rules.Source{falls}, &rules.Agent{TickMS: 1000})
 	for _, c := range []struct {

@@ -42,6 +42,8 @@ type Account struct {
 	// SellsRejected is true if the venue is known to reject every sell now, because of the market's
 	// status or a rate limit. An exchange stop is then kept. Other sells are still tried.
 	SellsRejected bool `json:"sells_rejected,omitempty"`
+	// Gap is set only by the paper venue.
+	Gap PriceGap `json:"gap,omitzero"`
 	// StopBandBps is how far below the market the venue accepts a stop's trigger; 0 for no limit.
 	StopBandBps int64 `json:"stop_band_bps,omitzero"`
 	// Bid is the venue's own best bid for the position; 0 if it is unknown. Venues leave it zero:
@@ -62,6 +64,9 @@ type Account struct {
 	// Err is why the balances could not be read; empty on success.
 	Err string `json:"err,omitempty"`
 }
+
+// TakesNoSell reports whether the venue rejects sells, or has shown neither its balances nor its bid.
+func (a *Account) TakesNoSell() bool { return a.SellsRejected || a.Err != "" && a.Bid == 0 }
 
 // Clock returns the timestamps for measuring clock skew against the venue.
 func (a *Account) Clock() guard.Clock {

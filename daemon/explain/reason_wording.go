@@ -63,6 +63,7 @@ var reasons = map[reason.Code]string{
 	reason.PartNeedsGas:  "each order costs gas, and the buy has reserved gas for only one sale",
 	reason.TooManyParts:  "this position has used all 16 tries to sell a part",
 	reason.SellsRejected: "the exchange rejects sells now, so the exchange stop is kept",
+	reason.NoBid:         "paper trading has no current price, so the sale waits for one",
 	reason.CoinsMissing:  "coins were missing",
 	reason.SellRefused:   "the exchange has refused the sell repeatedly, so the exchange stop is kept",
 	reason.PositionTooSmall: "the position is below the exchange's minimum order, so the exchange stop is " +

@@ -79,7 +79,7 @@ func TestFailedQueryOfALiveOrderIsRepeated(t *testing.T) {
 	}
 }
 
-func TestStalePricesSellWhileTheBalancesAreUnknown(t *testing.T) {
+func TestGraceOfAnOutageBeginsWhenTheVenueIsBack(t *testing.T) {
 	l := holding(t)
 	l.account = noBalances
 	l.quotes = func(quotes []guard.Quote) {
@@ -87,7 +87,9 @@ func TestStalePricesSellWhileTheBalancesAreUnknown(t *testing.T) {
 			quotes[i].Err = "down"
 		}
 	}
-	l.faultFreeTicks(8) // maxAgeHeld is 7.5 s
+	l.faultFreeTicks(20)
+	l.account = func(*core.Account) {}
+	l.faultFreeTicks(7) // maxAgeHeld is 7.5 s
 	if tick := l.step(); !sold(tick) || tick.Act.Reason != reason.StalePrices {
 		t.Fatalf("expected a sell for stale prices, found %s", explain.Tick(&tick))
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
@@ -62,6 +63,7 @@ func (f *feed) set(s feedState, nowMS int64) {
 // tick the test tells the servers the time and, by state, what to answer.
 func oracleAgent(t *testing.T, limits string) (r *agenttest.Agent, state *[3]feedState) {
 	r = agenttest.New(t)
+	r.UseMarket(paper.Config{})
 	state = &[3]feedState{}
 	var feeds [3]*feed
 	var sources strings.Builder

@@ -314,7 +314,7 @@ func TestNextPause(t *testing.T) {
 	}{
 		{"it grows by half", core.State{Position: held}, 0, 0, 1000 * ms, 1500 * ms},
 		{"no exchange stop", core.State{Position: held}, 0, 0, 25_000 * ms, 30_000 * ms},
-		{"a simulated stop", exiting, 0, 1000, 25_000 * ms, 30_000 * ms},
+		{"a simulated stop", exiting, 0, 1000, 25_000 * ms, 10_000 * ms},
 		{"no position", core.State{Open: &core.Intent{}}, 5000, 0, 25_000 * ms, 30_000 * ms},
 		{"no order", core.State{Position: held}, 5000, 0, 25_000 * ms, 10_000 * ms},
 		{"the wait begins", exiting, 5000, 1000, 25_000 * ms, 1000 * ms},

@@ -340,9 +340,10 @@ func TestPaperBuyThatARestartCutShortKeepsItsFills(t *testing.T) {
 
 func TestOutageIsReportedWithWhatThisAgentWillDo(t *testing.T) {
 	for risk, want := range map[string]string{
-		"risk: {exchangeStop: false}": "the agent sells the position once the outage has lasted 5 minutes",
-		"risk: {exchangeStop: true}": "the agent keeps the position meanwhile, because a stop order at the " +
-			"exchange protects it",
+		"risk: {exchangeStop: false}": "the agent keeps the position while no source has a price, " +
+			"and sells it after 5 minutes with too few sources",
+		"risk: {exchangeStop: true}": "the agent keeps the position meanwhile, because it has a simulated stop " +
+			"order, which is checked against the missed prices afterwards",
 	} {
 		g := startGuarded(t, "tick: {interval: 10s}\noracle: {maxAge: 60s}", risk)
 		g.Price = agenttest.At("")

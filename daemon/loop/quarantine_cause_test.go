@@ -9,11 +9,13 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 func TestQuarantineNamesItsFactsAndSaysWhenItsFaultIsOver(t *testing.T) {
 	r := agenttest.New(t, "quarantine: {release: Manual}")
+	r.UseMarket(paper.Config{})
 	r.Start()
 	r.Until("a position", 10, r.Holding)
 	verdict := func() status.HealthVerdict {

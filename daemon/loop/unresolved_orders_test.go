@@ -309,6 +309,7 @@ func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}", "oracle: {maxAgeHeld: 0s}")
+			a.UseMarket(paper.Config{})
 			s := &alwaysLong{}
 			a.Strategy = s
 			a.Start()

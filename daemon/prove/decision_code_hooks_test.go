@@ -408,7 +408,11 @@ func TestFaultInTheCoordinatorIsRefuted(t *testing.T) {
 		{"outage: the grace ends late", assessing(func(_ *core.State, o *core.Observation) { o.StaleMS-- }),
 			Freshness, small},
 		{"outage: a working stop keeps nothing", holding(""), Freshness, small},
-		{"outage: a position without a stop is kept", holding(core.HoldOnPaper), Freshness, small},
+		{"outage: a position without a stop is kept", assessing(func(s *core.State, o *core.Observation) {
+			if s.Stop() == nil {
+				o.StaleMS = min(o.StaleMS, 1)
+			}
+		}), Freshness, small},
 		{"a buy that fills after the kernel exited is never sold",
 			Coordinator{
 				Decide: func(

@@ -3,6 +3,7 @@ package report
 import (
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -28,16 +29,31 @@ func (r *Reporter) latestPrice(status loop.RunStatus, ms int64) (read Price) {
 	return read
 }
 
-// outagePlan says what the rule in core/price_outage.go does with the position of s.
-func outagePlan(p *core.Params, s *core.State) string {
+// outagePlan says what the rule in core/price_outage.go does with the position of s. account is that of the
+// last tick.
+func outagePlan(b *core.Boot, s *core.State, account *core.Account) string {
 	const kept = "the agent keeps the position meanwhile, because "
+	p := &b.Params
+	onPaper := b.Mode == string(config.ModePaper)
+	grace := explain.Duration(p.Outage.GraceMS)
 	switch outlasts := s.OutlastsOutage(p); {
-	case outlasts && p.Outage.Hold == core.HoldOnPaper:
-		return kept + "paper trading imitates mode Live, in which a stop order at the exchange protects it"
+	case onPaper && s.Exit != "":
+		return "the agent sells the position once it has a price, because paper trading can't sell without one"
+	case onPaper && outlasts:
+		return kept + "it has a simulated stop order, which is checked against the missed prices afterwards"
 	case outlasts:
 		return kept + "a stop order at the exchange protects it"
+	case p.Outage.GraceMS == 0 && onPaper:
+		return "the agent orders a sale at once, which is filled when paper trading has a price"
 	case p.Outage.GraceMS == 0:
 		return "the agent sells the position at once"
+	case account.Gap.NoBid:
+		return kept + "paper trading can't sell without a price"
+	case onPaper:
+		return "the agent keeps the position while no source has a price, and sells it after " + grace +
+			" with too few sources"
+	case account.TakesNoSell():
+		return kept + "the exchange can't take a sell; it sells if the outage lasts " + grace + " longer than that"
 	}
-	return "the agent sells the position once the outage has lasted " + explain.Duration(p.Outage.GraceMS)
+	return "the agent sells the position once the outage has lasted " + grace
 }

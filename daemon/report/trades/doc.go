@@ -14,6 +14,7 @@
 //
 // # Limitations
 //
-// A time is when the daemon booked a fill. That is later than the fill if the daemon was down.
+// A time is when the daemon booked a fill. That is later than the fill if the daemon was down,
+// except for a manual sale and for the exchange stop, which have the venue's time.
 // Reading checks the hash chain but no signature: see [ledger.Verify].
 package trades

@@ -70,6 +70,7 @@ type position struct {
 	paid, got    fixed.Value // the values of the fills, as the venue reported them
 	buyFees      fixed.Value
 	manualSaleMS int64 // the time of the last sale, if that was manual
+	stoppedMS    int64 // the time of the last sale, if the exchange stop made it long before it was booked
 	writtenOff   bool
 }
 
@@ -248,6 +249,8 @@ func (j *Journal) trade(ms int64, order *core.Action, out *core.Outcome, after *
 		t.Exit = j.keep(t.got.Div(t.Sold, fixed.Floor))
 		t.SellOrders = with(t.SellOrders, " ", out.ID)
 		t.manualSaleMS = max(order.ManualSale.MS, order.ManualSale.EndMS)
+		t.stoppedMS = earlyFillMS(out, t.EntryMS, ms)
+		t.markUnwatched(out.Unwatched)
 	}
 	if out.Manual && qty > 0 {
 		t.note("you sold " + qty.String() + " at the exchange on " + Time(t.manualSaleMS))
@@ -292,7 +295,7 @@ func (j *Journal) closeIfFlat(ms int64, after *Books) {
 		t.Status = WrittenOff
 	}
 	t.ExitTick = after.tick
-	t.ExitMS = cmp.Or(j.open.manualSaleMS, ms)
+	t.ExitMS = cmp.Or(j.open.manualSaleMS, j.open.stoppedMS, ms)
 	j.finish(t)
 	j.whys.exit = ""
 	j.whys.partialExit = ""

@@ -11,6 +11,9 @@
 // keeps resting, and it fills at its limit when the bid returns. One that would trigger on arrival
 // is rejected.
 //
+// Without a bid, the venue refuses orders, like an exchange that can't be reached. After a gap in its
+// prices, a stop order meets the candles that it has missed: see price_gaps.go.
+//
 // With a latency, an order is pending until that time has passed on the venue's clock.
 //
 // # Fault injection
@@ -24,7 +27,7 @@
 // # Limitations
 //
 // The balances and the stop order are rebuilt from the ledger at every boot. An order that the
-// venue does not know was never executed: only this process could have executed it. So a stop order
-// does not fill while no daemon runs, and it sees only the prices that the daemon reads. One that
-// has triggered waits for its trigger again after a restart.
+// venue does not know was never executed: only this process could have executed it. Outside
+// gaps of a minute or more, a stop order sees only the prices that the daemon reads. One that has
+// triggered waits for its trigger again after a restart.
 package paper

@@ -22,6 +22,8 @@ type order struct {
 	triggered bool
 	// wouldTrigger is set for a stop order that was rejected because the price was at its trigger.
 	wouldTrigger bool
+	// soldMS is the time of the missed candle that has filled a stop order, or 0.
+	soldMS int64
 
 	result core.Result
 	reason string
@@ -44,7 +46,7 @@ func (o *order) resting() bool { return o.due == never }
 
 // orderStatus returns the state of the order, with the fills that the daemon has not booked yet.
 func (o *order) orderStatus(booked core.Booked) venue.OrderStatus {
-	a := venue.OrderStatus{Result: o.result, Reason: o.reason, WouldTrigger: o.wouldTrigger}
+	a := venue.OrderStatus{Result: o.result, Reason: o.reason, WouldTrigger: o.wouldTrigger, MS: o.soldMS}
 	a.Transient = o.result == core.Rejected && o.Trigger > 0 && o.scenario.rejected // it simulates an outage
 	if booked.Qty == 0 {
 		a.Gas = o.gas // reported with the first fill

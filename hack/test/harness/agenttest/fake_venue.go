@@ -35,6 +35,13 @@ func (a *Agent) UseMarket(c paper.Config) *Market {
 	return a.Market
 }
 
+// SetPrice implements venue.Simulator. An exchange keeps trading while the agent's sources show no price.
+func (m *Market) SetPrice(bid, ask fixed.Value) {
+	if bid > 0 {
+		m.Venue.SetPrice(bid, ask)
+	}
+}
+
 // Do implements venue.Venue. Only a fallback exit may reuse its ID, and only if the earlier order
 // never arrived and has expired.
 func (m *Market) Do(ctx context.Context, o venue.Order) venue.OrderStatus {

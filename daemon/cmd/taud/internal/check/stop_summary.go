@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/agent/policy"
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -72,10 +71,18 @@ func mostStream(c *config.Config) bool {
 
 // exchangeStop describes what guards a position while no daemon runs.
 func exchangeStop(c *config.Config) string {
-	p := &c.Params
-	if p.StopStepBps == 0 {
-		return noExchangeStop(&c.Resource.Spec)
+	if c.Params.StopStepBps == 0 {
+		return "none, so nothing sells while taud is down; see risk.exchangeStop"
 	}
+	if c.Mode == config.ModePaper && !c.SimulatedPrices() {
+		return stopOrder(c) + "; on paper, the order is simulated, and meets the missed candles after a gap in the prices"
+	}
+	return stopOrder(c)
+}
+
+// stopOrder describes the exchange stop of an agent that places one.
+func stopOrder(c *config.Config) string {
+	p := &c.Params
 	order := fmt.Sprintf("a stop-limit order that triggers at the stop price, and sells at most %s below it; "+
 		"if the price jumps past that while taud is down, the position stays unsold", percent(p.EmergencySlippageBps))
 	const band = "Binance usually accepts none more than 20 % below the price"
@@ -95,17 +102,6 @@ func exchangeStop(c *config.Config) string {
 		return "none if no fall would reach a stop or the drawdown limit, and otherwise " + order
 	}
 	return order
-}
-
-// noExchangeStop describes an agent that places no stop order.
-func noExchangeStop(s *v1alpha1.TauDaemonSpec) string {
-	switch {
-	case s.Risk.ExchangeStop != nil || s.Venue.Exchange() == nil:
-		return "none, so nothing sells while taud is down; see risk.exchangeStop"
-	case s.Venue.Binance != nil:
-		return "none on paper; in mode Live, one is placed at Binance"
-	}
-	return "none on paper; in mode Live, one is placed at Kraken"
 }
 
 // stopIsOptional reports whether the agent buys even if the exchange would not accept its stop order.
@@ -152,18 +148,24 @@ func partialExitLimit(c *config.Config) string {
 // outageRule describes what happens to a position while the prices have no quorum.
 func outageRule(c *config.Config) string {
 	rule := c.Params.Outage
-	sold := "sold after " + inWords(1, time.Duration(rule.GraceMS)*time.Millisecond) + " without prices"
+	onPaper := c.Mode == config.ModePaper
+	grace := inWords(1, time.Duration(rule.GraceMS)*time.Millisecond)
+	sold := "a position is sold after " + grace + " without prices"
+	proviso := "; that time begins again whenever the venue can take no sell"
+	if onPaper {
+		sold = "a position is sold after " + grace + " with too few sources"
+		proviso = "; while no source has a price, paper trading can't sell, and keeps the position"
+	}
 	const thinMarket = "; in a thin market, that order can trigger late, so you can lose more than your limits"
 	switch {
+	case rule.GraceMS == 0 && onPaper:
+		return "a sale is ordered at once, and filled when paper trading has a price"
 	case rule.GraceMS == 0:
 		return "a position is sold at once"
 	case rule.Hold == "":
-		return "a position is " + sold
+		return sold + proviso
 	case c.Policy != nil && c.Bound() && policy.BoundsOutages(c.Policy):
-		return "a position is " + sold + ", because the risk policy has maxPriceAge without requireExchangeStop"
-	case rule.Hold == core.HoldOnPaper:
-		return "if the price sources fail, a position is kept, " +
-			"as it would be in mode Live, where a stop order at the exchange protects it" + thinMarket
+		return sold + ", because the risk policy has maxPriceAge without requireExchangeStop" + proviso
 	}
-	return "a position is " + sold + ", unless a stop order at the exchange protects it" + thinMarket
+	return sold + ", unless a stop order at the exchange protects it" + thinMarket + proviso
 }

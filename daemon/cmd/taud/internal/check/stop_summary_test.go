@@ -39,10 +39,24 @@ func TestOutageRuleWarnsOfThinMarkets(t *testing.T) {
 	}
 }
 
+func TestOutageRulePromisesNoSaleOnPaperWithoutAPrice(t *testing.T) {
+	const kept = "while no source has a price, paper trading can't sell, and keeps the position"
+	for edit, want := range map[string]string{
+		"mode: Paper": kept,
+		"mode: Paper\nrisk: {exchangeStop: false}": "sold after 5 minutes with too few sources; " + kept,
+		"mode: Paper\noracle: {maxAgeHeld: 0s}":    "ordered at once, and filled when paper trading has a price",
+		"risk: {exchangeStop: false}":              "begins again whenever the venue can take no sell",
+	} {
+		if got := outageRule(configtest.New(t, config.Machine{}, binance, edit)); !strings.Contains(got, want) {
+			t.Errorf("%s: expected %q, found %q", edit, want, got)
+		}
+	}
+}
+
 func TestExchangeStopIsNotPromisedIfItMayNotExist(t *testing.T) {
 	for edit, want := range map[string]string{
 		"": "a stop-limit order that triggers",
-		"mode: Paper\nrisk: {exchangeStop: null}":  "none on paper; in mode Live, one is placed at Binance",
+		"mode: Paper\nrisk: {exchangeStop: null}":  "on paper, the order is simulated",
 		"mode: Paper\nrisk: {exchangeStop: false}": "nothing sells while taud is down",
 
 		"risk: {stopLossBps: 2500}":                     "the agent does not buy if its stop price is that low",

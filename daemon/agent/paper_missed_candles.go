@@ -1,0 +1,106 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+)
+
+// This file fetches the candles that the paper venue's stop order has missed. A sale on paper waits for them, so
+// the time for that is short.
+
+const (
+	// missedCandlesTime bounds all requests for one gap, and exchangeCandlesTime those to one exchange.
+	missedCandlesTime   = 30 * time.Second
+	exchangeCandlesTime = 8 * time.Second
+	// missedCandlesPause is the time before the second round. A network that has just returned may still fail.
+	missedCandlesPause = 3 * time.Second
+	// mostMissedCandles is a little less than what Kraken keeps of each length.
+	mostMissedCandles = 700
+)
+
+// missedCandleLengths are served by every exchange.
+var missedCandleLengths = []time.Duration{time.Minute, 5 * time.Minute, 15 * time.Minute, time.Hour, 24 * time.Hour}
+
+// missedCandles returns paper.Config.Candles for an agent. It prefers the exchange that the agent would trade at.
+func missedCandles(c *config.Config, log logr.Logger) func(from, to time.Time) []paper.Candle {
+	market := v1alpha1.Market(c.Venue.Symbol())
+	names := slices.Clone(c.Exchanges)
+	if own := string(c.Written.Venue); own != "" && c.Written.Venue != config.BinanceUS {
+		names = append([]string{own}, slices.DeleteFunc(names, func(name string) bool { return name == own })...)
+	}
+	return func(from, to time.Time) []paper.Candle {
+		if len(names) == 0 {
+			return nil
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), missedCandlesTime)
+		defer cancel()
+		candles, err := firstServed(ctx, names, market, from, to)
+		if err != nil && ctx.Err() == nil {
+			time.Sleep(missedCandlesPause)
+			candles, err = firstServed(ctx, names, market, from, to)
+		}
+		if err != nil {
+			logging.Warn(log, "no exchange served the candles that the stop order on paper has missed: "+err.Error())
+		}
+		return candles
+	}
+}
+
+// firstServed returns the candles of the first exchange that serves them.
+func firstServed(
+	ctx context.Context, names []string, market v1alpha1.Market, from, to time.Time,
+) (_ []paper.Candle, failures error) {
+	for _, name := range names {
+		candles, err := candlesBetween(ctx, name, market, from, to)
+		if err == nil {
+			return candles, nil
+		}
+		failures = errors.Join(failures, fmt.Errorf("%s: %w", name, err))
+	}
+	return nil, failures
+}
+
+// candlesBetween returns an exchange's closed candles that end after from, oldest first. They are as short as
+// mostMissedCandles allows. Long candles close up to a day before to, so shorter ones follow them.
+func candlesBetween(
+	ctx context.Context, name string, market v1alpha1.Market, from, to time.Time,
+) (all []paper.Candle, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, exchangeCandlesTime)
+	defer cancel()
+	for i, length := range slices.Backward(missedCandleLengths) {
+		if i > 0 && to.Sub(from) <= mostMissedCandles*missedCandleLengths[i-1] {
+			continue
+		}
+		source, err := config.NewCandleSource(name, market, length)
+		if err != nil {
+			return nil, err
+		}
+		closed, err := exchange.NewClient(source).Latest(ctx, to, min(int(to.Sub(from)/length)+1, mostMissedCandles+1))
+		if err != nil {
+			return nil, err
+		}
+		for _, c := range closed {
+			if end := time.UnixMilli(c.MS).Add(length); end.After(from) {
+				all = append(all, paper.Candle{
+					FromMS: c.MS, ToMS: end.UnixMilli(), Open: c.Open, High: c.High, Low: c.Low, Close: c.Close,
+				})
+				from = end
+			}
+		}
+	}
+	if len(all) == 0 {
+		return nil, errors.New("expected a candle that has closed during the gap, found none")
+	}
+	return all, nil
+}
