@@ -267,6 +267,26 @@ func TestProgramReachesEveryPortButTheDaemons(t *testing.T) {
 	}
 }
 
+// The test's own server on loopback stands in for a cloud's metadata service.
+func TestProgramCannotReachPort80(t *testing.T) {
+	if !sandbox.ClosesPorts() {
+		tier.Missing(t, "Landlock of Linux 6.7")
+	}
+	command := []string{tier.Program(t, "python3"), "-c", caller}
+	for _, address := range []string{"127.0.0.1:80", "127.0.0.1:0"} {
+		l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", address)
+		if err != nil {
+			tier.Missing(t, "the right to listen on a free port 80")
+		}
+		t.Cleanup(func() { _ = l.Close() })
+		command = append(command, strconv.Itoa(int(netip.MustParseAddrPort(l.Addr().String()).Port())))
+	}
+	found := lastWords(t, strategy.Program{Command: command, Dir: t.TempDir(), Network: true})
+	if want := "worked: listen other."; !strings.HasSuffix(found, want) {
+		t.Errorf("expected %q, found %q", want, found)
+	}
+}
+
 // opener exits with the kinds of socket that it could create.
 const opener = `
 import socket, sys

@@ -35,7 +35,7 @@ func (b *logBudget) take() bool {
 }
 
 // sandboxHint follows a denial. The kernel does not tell the daemon whether the sandbox caused it.
-const sandboxHint = "the strategy runs in a sandbox: it can write only to $TMPDIR; " +
+const sandboxHint = "the strategy runs in a sandbox: it can write only to $TMPDIR, and can't use port 80; " +
 	"to let it read a file or a folder, name that in spec.strategy.program.env, as in {name: MODEL, value: model.csv}"
 
 // networkHint follows what may be a denied socket.

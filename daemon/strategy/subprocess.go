@@ -443,8 +443,9 @@ func (p *Program) sandboxWarnings(lacks error) []string {
 		return []string{fmt.Sprintf("the strategy's program is not confined, so it can %sread keys, "+
 			"and give commands to the daemon: %v", network, lacks)}
 	case p.Network && !sandbox.ClosesPorts():
-		return append(p.readable().warnings(), "the strategy's program can read the dashboard, because closing "+
-			"a port needs Linux 6.7; it cannot use the dashboard's controls, read keys or signal the daemon")
+		return append(p.readable().warnings(), "the strategy's program can read the dashboard and a cloud's "+
+			"metadata service, because closing a port needs Linux 6.7; it cannot use the dashboard's controls, "+
+			"read keys or signal the daemon")
 	}
 	return p.readable().warnings()
 }

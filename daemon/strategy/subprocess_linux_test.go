@@ -41,7 +41,7 @@ func TestPandasRunsOnEveryLandlockLong(t *testing.T) {
 
 func TestWarningsNameThePortThatLandlockLeavesOpen(t *testing.T) {
 	t.Setenv("PYTHONPATH", "")
-	const open = "the strategy's program can read the dashboard"
+	const open = "the strategy's program can read the dashboard and a cloud's metadata service"
 	want := map[int]string{1: open, 2: open, 3: open}
 	sandboxtest.EachVersion(t, func(t *testing.T, version int) {
 		p := strategy.Program{Command: []string{"sh"}, Network: true}
