@@ -15,6 +15,12 @@ type Candle struct {
 	Volume string `json:"volume"`
 }
 
+// PriceRange is the highest and the lowest price of some bars. It is zero if there are none.
+type PriceRange struct {
+	High fixed.Value `json:"high"`
+	Low  fixed.Value `json:"low"`
+}
+
 // MaxMissedCandles is the most missed candles that a tick records in full. A tick with candles has
 // no proposals from the inbox, so the candles can use that space in the record.
 const MaxMissedCandles = 32

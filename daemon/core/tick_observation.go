@@ -138,6 +138,9 @@ type Observation struct {
 	Blocks []Block `json:"blocks,omitempty"`
 	// Candles holds the candles that closed since the last tick; nil if there are none.
 	Candles *Candles `json:"candle,omitempty"`
+	// Range covers the strategy's bars since the position was opened. It decides nothing. The next run
+	// reads it from the last tick, and sends it to the strategy. It is zero in a backtest.
+	Range PriceRange `json:"range,omitzero"`
 	// Extra marks a tick between the regular ones: see extra_tick_counting.go.
 	Extra bool `json:"extra,omitempty"`
 	// TransientFault is true if a problem that can pass by itself, such as an outage, blocks buys. A long

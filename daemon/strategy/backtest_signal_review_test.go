@@ -261,3 +261,33 @@ taud.run(wants, 5)
 		t.Errorf("expected a refusal for look-ahead bias, found %v", err)
 	}
 }
+
+func TestReviewKeepsTheRangeOfTheFirstRequest(t *testing.T) {
+	live := program(t, `
+import taud
+taud.run(lambda c: ["keep"] * len(c["time"]), 1, lambda c, i, s, p: dict(s, why=f"{p['low']} {p['high']}"))
+`, long)
+	const one = strategy.Number(fixed.One)
+	for i, step := range []struct {
+		opened    int64
+		low, high strategy.Number
+		price     fixed.Value
+		want      string
+	}{
+		{1, 2 * one, 9 * one, 5, "2.0 9.0"},
+		{1, 0, 0, 10, "2.0 10.0"},
+		{3 * hourMS, 0, 0, 6, "5.0 6.0"},
+	} {
+		price := step.price * fixed.One
+		got := live.Ask(t.Context(), &strategy.Request{
+			Tick: uint64(i + 1),
+			Bar:  strategy.Bar{MS: int64(i+1) * hourMS, Open: price, High: price, Low: price, Close: price, Volume: "1"},
+			Position: &strategy.Position{
+				Quantity: one, Entry: 5 * one, OpenedMS: step.opened, High: step.high, Low: step.low,
+			},
+		})
+		if got.Why != step.want {
+			t.Errorf("request %d: expected the range %q, found %+v", i+1, step.want, got)
+		}
+	}
+}

@@ -51,6 +51,7 @@ type Bars struct {
 	unsent int
 	// priced is true if there was a price at the last regular tick, or since.
 	priced bool
+	held   positionRange
 }
 
 // NewBars returns an aggregator with bars of the given number of ticks. It keeps as many bars as
@@ -103,6 +104,7 @@ func (b *Bars) push(bar Bar) {
 		b.last = append(b.room, b.last...)
 	}
 	b.last = append(b.last, bar)
+	b.held.unseen++
 	b.last = b.last[max(0, len(b.last)-max(int(b.keep), b.unsent)):]
 }
 

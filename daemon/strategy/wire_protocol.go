@@ -118,6 +118,9 @@ type Position struct {
 	Stop Number
 	// Hold is the share of the bought quantity that the agent holds on to; 0 if the strategy has set none.
 	Hold Number
+	// High and Low are the extremes of the bars since OpenedMS. Only a request with the whole history has
+	// them, and no request of a backtest.
+	High, Low Number
 	// Profit is the PnL of selling now, net of all costs, in quote units.
 	Profit Number
 	// MarkedProfit is the PnL at the tick's price, net of fees and gas but without slippage. It is not
@@ -146,6 +149,10 @@ func (p *Position) append(b []byte) []byte {
 	}
 	if p.Hold != 0 {
 		b = p.Hold.append(b, `,"hold":`)
+	}
+	if p.High != 0 {
+		b = p.High.append(b, `,"high":`)
+		b = p.Low.append(b, `,"low":`)
 	}
 	return append(b, '}')
 }
