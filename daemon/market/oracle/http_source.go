@@ -27,6 +27,7 @@ type httpSource struct {
 	price             *path // the bid, if there is an ask
 	ask, time, volume *path // each may be nil
 	client            *http.Client
+	cacheAge          cacheAge
 }
 
 func newHTTP(name string, c config.HTTPSource) (*httpSource, error) {
@@ -63,12 +64,16 @@ func (s *httpSource) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fai
 		return Quote{Received: nowMS}, remote.Failed(remote.Credentials, err)
 	}
 	began := time.Now()
-	body, serverMS, failure := remote.Get(ctx, s.client, url.Reveal(), header.Reveal())
-	q := timedQuote(nowMS, began, serverMS)
+	document, failure := remote.Get(ctx, s.client, url.Reveal(), header.Reveal())
+	q := timedQuote(nowMS, began, document.ServerMS)
 	if failure != nil {
 		return q, failure
 	}
-	return s.read(q, body)
+	q, failure = s.read(q, document.Body)
+	if failure == nil && s.time == nil {
+		q.Published -= s.cacheAge.of(document, q.Received).Milliseconds()
+	}
+	return q, failure
 }
 
 // timedQuote returns a quote for a response that has just arrived, with only its times set. Latency

@@ -79,12 +79,12 @@ func (p *pyth) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Failure) 
 		return Quote{Received: nowMS}, failure
 	}
 	began := time.Now()
-	body, serverMS, failure := remote.Get(ctx, p.client, p.url, header)
-	q := timedQuote(nowMS, began, serverMS)
+	document, failure := remote.Get(ctx, p.client, p.url, header)
+	q := timedQuote(nowMS, began, document.ServerMS)
 	if failure != nil {
 		return q, failure
 	}
-	return p.read(q, body)
+	return p.read(q, document.Body)
 }
 
 // Listen implements remote.Listener.

@@ -26,33 +26,38 @@ const LongestWait = 10 * time.Minute
 // header, and blocks the client for a minute.
 const DefaultWait = time.Minute
 
-// Get fetches a document. serverMS is the server's clock by its Date header, in Unix milliseconds.
-// It is 0 if no header gives the time of the response, and is also returned with an HTTP status
-// failure.
-func Get(
-	ctx context.Context, client *http.Client, address string, header http.Header,
-) (body []byte, serverMS int64, f *Failure) {
+// Document is a response with status 200.
+type Document struct {
+	Body   []byte
+	Header http.Header
+	// ServerMS is the server's clock by its Date header, in Unix milliseconds. It is 0 if no header gives
+	// the time of the response.
+	ServerMS int64
+}
+
+// Get fetches a document. After a failure, the result still has ServerMS if a response has arrived.
+func Get(ctx context.Context, client *http.Client, address string, header http.Header) (Document, *Failure) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	response, serverMS, f := Open(ctx, client, address, header)
+	d := Document{ServerMS: serverMS}
 	if f != nil {
-		return nil, serverMS, f
+		return d, f
 	}
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(io.LimitReader(response.Body, MaxDocumentBytes+1))
 	if err != nil {
-		return nil, serverMS, Worded(err)
+		return d, Worded(err)
 	}
 	if len(body) > MaxDocumentBytes {
-		return nil, serverMS, &Failure{
-			Code:   Size,
-			Detail: fmt.Sprintf("expected at most %d bytes, found more", MaxDocumentBytes),
-		}
+		return d, &Failure{Code: Size, Detail: fmt.Sprintf("expected at most %d bytes, found more", MaxDocumentBytes)}
 	}
 	if f := Limited(response, body); f != nil {
-		return nil, serverMS, f
+		return d, f
 	}
-	return body, serverMS, nil
+	d.Body = body
+	d.Header = response.Header
+	return d, nil
 }
 
 // Limited returns the failure for a response that reports a rate limit, or nil. Some exchanges do so

@@ -51,7 +51,7 @@ func TestRateLimitInTheBodyIsRecognized(t *testing.T) {
 			w.WriteHeader(c.status)
 			fmt.Fprint(w, c.body)
 		}))
-		_, _, f := Get(t.Context(), httpx.NewClient(), server.URL, nil)
+		_, f := Get(t.Context(), httpx.NewClient(), server.URL, nil)
 		server.Close()
 		if want := (Failure{Code: RateLimit, Detail: c.detail, After: DefaultWait}); f == nil || *f != want {
 			t.Errorf("%s: expected %+v, found %+v", c.body, want, f)
@@ -95,10 +95,10 @@ func TestRetryDelay(t *testing.T) {
 				w.WriteHeader(c.status)
 			}))
 			defer server.Close()
-			_, clock, f := Get(t.Context(), httpx.NewClient(), server.URL, nil)
+			d, f := Get(t.Context(), httpx.NewClient(), server.URL, nil)
 			c.want.Detail = fmt.Sprintf("the reply was HTTP %d", c.status)
-			if f == nil || *f != c.want || clock == 0 {
-				t.Fatalf("expected %+v and a clock, found %+v, %d", c.want, f, clock)
+			if f == nil || *f != c.want || d.ServerMS == 0 {
+				t.Fatalf("expected %+v and a clock, found %+v, %d", c.want, f, d.ServerMS)
 			}
 		})
 	}
