@@ -15,6 +15,7 @@ type resource int
 const (
 	// The resources from here on are closed before a halt, which may last indefinitely.
 	priceSources resource = iota
+	priceRequests
 	sourceProbe
 	userStrategy
 	testCall

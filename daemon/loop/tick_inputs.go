@@ -20,6 +20,7 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	*obs = core.Observation{MS: wall.UnixMilli()}
 	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.gatherTime())
 	defer cancel()
+	l.prices.venueBid.Store(0)
 	// This inlines the function async, to avoid a heap allocation for the closure in backtests.
 	venueReply := func() execution.Reply { return l.observe(queryCtx) }
 	if l.Clock.Within == nil {
@@ -27,10 +28,10 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	}
 	switch sale := why.sale; {
 	case sale.IsZero() && !l.prices.watchesStreams():
-		obs.Quotes = l.Gather(queryCtx, l.state.Tick+1, obs.MS)
+		obs.Quotes = l.prices.askSources(queryCtx, obs.MS, true)
 	case sale.IsZero():
 		obs.Quotes = l.prices.pollSources(queryCtx, obs.MS, func(ctx context.Context) []guard.Quote {
-			return l.Gather(ctx, l.state.Tick+1, obs.MS)
+			return l.prices.askSources(ctx, obs.MS, true)
 		})
 	default:
 		obs.MS = sale.MS

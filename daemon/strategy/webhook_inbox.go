@@ -219,6 +219,13 @@ func (i *Inbox) Take() []core.Proposal {
 	return all
 }
 
+// HasFlat reports whether the queued proposals amount to a flat.
+func (i *Inbox) HasFlat() bool {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	return i.fold().Want == core.Flat
+}
+
 // queued returns the queued proposals with their present ages. The caller holds mu.
 func (i *Inbox) queued() (all []core.Proposal) {
 	now := time.Now()

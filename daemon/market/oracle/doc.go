@@ -4,7 +4,8 @@
 // A [Source] returns a [Quote]: a price above zero with its publish time, or a reason why there is
 // none. [Gather] returns one quote for each source, in the configured order. A source that did not
 // respond in time has the reason "deadline". Prices are read exactly from the digits that the
-// source printed. Digits beyond the ninth after the point are truncated.
+// source printed. Digits beyond the ninth after the point are truncated. A running agent uses a
+// [Poller], which need not wait for every source.
 //
 // No quote or error contains a credential or text from a server. Numbers are included only after
 // they have been parsed. A source whose URL points at a service inside the cluster therefore
