@@ -74,10 +74,13 @@ func TestTwinsOnChainsLong(t *testing.T) {
 }
 
 // Seed 3 once showed failed sources long after an outage. Seed 17 blamed the pool for a rise during one.
+// Seed 15 showed a node as down while a sale waited for its confirmations. In seed 18, a repeated request just
+// misses the strategy's return.
 func TestTwinsOnChainsThatFoundFaultsLong(t *testing.T) {
 	tier.Long(t)
-	compareChainTwins(t, 3)
-	compareChainTwins(t, 17)
+	for _, seed := range []uint64{3, 15, 17, 18} {
+		compareChainTwins(t, seed)
+	}
 }
 
 func compareChainTwins(t *testing.T, seed uint64) {
