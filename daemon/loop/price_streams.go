@@ -23,7 +23,7 @@ type Streams interface {
 func (l *Loop) checkStreams(now time.Duration) error {
 	reading, found := l.prices.readStreams()
 	breach, sell := l.prices.watch.Streamed(watch.Time(now), reading, found)
-	if !sell {
+	if !sell || l.prices.dropClosedBid(context.Background(), &reading) {
 		return nil
 	}
 	l.prices.simulate(reading)

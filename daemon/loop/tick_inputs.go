@@ -53,6 +53,10 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	l.prices.vet(obs.Reading())
 	obs.SourcesUnconfirmed = l.prices.edited.Unconfirmed
 	obs.Account.Bid = cmp.Or(reply.Account.Bid, l.prices.quotedBid(obs.Reading()))
+	if r := obs.Reading(); l.prices.dropClosedBid(queryCtx, &r) {
+		obs.Quotes = r.Quotes
+		obs.Account.Bid = 0
+	}
 	if err := l.takeCommands(obs); err != nil { // a manual resolution may end startup reconciliation
 		return err
 	}
