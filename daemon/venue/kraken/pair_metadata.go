@@ -44,8 +44,9 @@ func (d *driver) due(t time.Time, period time.Duration) bool {
 // online is the status of a pair that accepts every order.
 const online = "online"
 
-// closedToSells are the statuses in which a pair rejects an immediate-or-cancel sell.
-var closedToSells = []string{"cancel_only", "post_only", "maintenance", core.Delisted}
+// closedToSells are the statuses in which no immediate-or-cancel sell fills, and no stop order is accepted. In
+// limit_only such a sell is accepted, but Kraken's article on its trading modes says that nothing is matched.
+var closedToSells = []string{"cancel_only", "post_only", "limit_only", "maintenance", core.Delisted}
 
 // assetName matches the name of an asset.
 var assetName = regexp.MustCompile(`^[\w.-]{1,32}$`)

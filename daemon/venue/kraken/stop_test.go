@@ -166,7 +166,7 @@ func TestStatusOfACancelledStopDoesNotWaitForTheRateLimitPause(t *testing.T) {
 func TestSellsAreRejectedByStatus(t *testing.T) {
 	for status, want := range map[string]bool{
 		"online":      false,
-		"limit_only":  false,
+		"limit_only":  true,
 		"reduce_only": false,
 		"post_only":   true,
 		"cancel_only": true,
@@ -213,7 +213,6 @@ func TestStopThatTheListsOmitIsNeitherWorkingNorGone(t *testing.T) {
 
 func TestTriggeredStopRestsAtItsLimit(t *testing.T) {
 	m := newMarket(t, nil)
-	m.server.SetStatus("limit_only")
 	o := m.rest()
 	got := m.server.Stops()[0]
 	if got.Type != "stop-loss-limit" || got.Trigger != val("1920") || got.Limit != val("1880.01") {
