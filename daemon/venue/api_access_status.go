@@ -2,8 +2,13 @@ package venue
 
 import (
 	"context"
+	"errors"
 	"time"
 )
+
+// ErrTooManyOpenOrders means that the account's list of open orders is larger than the daemon reads. The
+// exchange and the network are not at fault. Nothing is bought without that list, but no sale depends on it.
+var ErrTooManyOpenOrders = errors.New("the account has more open orders than the daemon can read")
 
 // Access describes how an exchange has responded to the latest requests. The zero value means that
 // nothing is known to be wrong. The texts may quote the exchange, and contain no credentials.
@@ -19,6 +24,8 @@ type Access struct {
 	// Unlisted is true if the exchange does not know the market, and Restricted if it does not serve
 	// the country of this IP address. Each is the cause of the Refusal or the Outage.
 	Unlisted, Restricted bool
+	// TooManyOpenOrders is true if a request has lately failed with ErrTooManyOpenOrders.
+	TooManyOpenOrders bool
 }
 
 // Prober is a venue that tracks its Access. No sale depends on it.

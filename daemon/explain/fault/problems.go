@@ -9,6 +9,7 @@ const (
 	MarketDelisted     Code = "MarketDelisted"
 	VenueUnavailable   Code = "VenueUnavailable"
 	VenueSlow          Code = "VenueSlow"
+	TooManyOpenOrders  Code = "TooManyOpenOrders"
 	ExitBelowFloor     Code = "ExitBelowFloor"
 	ExitPending        Code = "ExitPending"
 	NodeUnavailable    Code = "NodeUnavailable"
@@ -109,6 +110,14 @@ var problems = map[Code]Row{
 		Tolerated: true,
 		Notify:    AtOnce,
 		Outage:    Symptom,
+	},
+	TooManyOpenOrders: {
+		Consequence: buysNothing,
+		Cause:       "the account has more open orders than the daemon can read",
+		Remedy:      "cancel some of your other orders, or give the agent an account of its own",
+		Ends:        ByUser,
+		Explains:    []Code{reason.PreflightNotPassed, reason.Reconciling},
+		Notify:      AtOnce,
 	},
 
 	// The chain.

@@ -3,6 +3,7 @@ package execution
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -159,7 +160,7 @@ func (e *Executor) compareOrders(r *Reply) error {
 		return nil
 	case !r.listed:
 		return nil
-	case r.ordersErr != nil && e.skipsList():
+	case r.ordersErr != nil && e.skipsList(r.ordersErr):
 		logging.Warn(e.Log, "the exchange's orders could not be compared with the ledger, so the position is "+
 			"guarded as the ledger has it", "error", oneLine(r.ordersErr.Error()))
 		s.endComparison()
@@ -177,10 +178,12 @@ func (e *Executor) compareOrders(r *Reply) error {
 	return e.adoptNext(r)
 }
 
-// skipsList reports whether a position has waited long enough for a list that fails.
-func (e *Executor) skipsList() bool {
+// skipsList reports whether a position has waited long enough for a list that has failed with err. No
+// wait makes a list shorter, so one that is too long is skipped at any start.
+func (e *Executor) skipsList(err error) bool {
 	at := e.startup.skipAt
-	return at != 0 && e.Clock.Boot() >= at && e.State.Position.Qty > 0 && !e.AnotherAccount()
+	waited := at != 0 && e.Clock.Boot() >= at || errors.Is(err, venue.ErrTooManyOpenOrders)
+	return waited && e.State.Position.Qty > 0 && !e.AnotherAccount()
 }
 
 // sinceNewest drops from the sorted orders those that are older than the newest order whose ID is

@@ -17,6 +17,9 @@ import (
 // ErrTimeout is the error of a request that was given up before its response had arrived.
 var ErrTimeout = errors.New("the request timed out")
 
+// ErrTooLarge is wrapped by the error of a response whose body exceeds the limit of NewOnce.
+var ErrTooLarge = errors.New("the response is too large")
+
 // Once sends requests that must reach their server at most once, such as orders. It never repeats
 // a request, and follows no redirect. Create one with NewOnce.
 type Once struct {
@@ -141,7 +144,7 @@ func (o *Once) send(via http.RoundTripper, r *http.Request) (Reply, error) {
 		return reply, readable(err)
 	}
 	if int64(len(reply.Body)) > o.limit {
-		return reply, fmt.Errorf("the response exceeds %d bytes", o.limit)
+		return reply, fmt.Errorf("%w: it exceeds %d bytes", ErrTooLarge, o.limit)
 	}
 	return reply, nil
 }

@@ -46,6 +46,7 @@ type driver struct {
 	preparedAt  time.Time           // of the reads before a swap; zero once an order has followed
 	pausedAt    time.Time           // of the last refusal for a pause: see trading_pause.go
 	priced      pricedOrder
+	backlog     backlog
 
 	stopOnHoldAt time.Time // when confirmStopDelisted last found the coins locked
 }

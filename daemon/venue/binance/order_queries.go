@@ -130,6 +130,9 @@ func (d *driver) confirmStopDelisted(ctx context.Context, stop venue.Order) erro
 		return err
 	}
 	all, err := d.orders(ctx, d.api.NewListOpenOrdersService().Do)
+	if errors.Is(err, errTooManyOpen) { // They may lock any amount, and their number must not trap the position.
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -250,29 +253,12 @@ func (d *driver) history(ctx context.Context, ms int64) (all []*sdk.Order, since
 			x.Status = sdk.OrderStatusTypeNew
 		}
 	}
-	history := func() *sdk.ListOrdersService {
-		return d.api.NewListOrdersService().Symbol(d.config.Pair).Limit(pageSize)
-	}
-	page, err := d.orders(ctx, history().Do)
+	page, err := d.orders(ctx, d.historyPage().Do)
 	since = d.serverMS() + d.clock.Until(ms).Milliseconds()
 	all = append(all, page...)
 	if len(page) == pageSize && page[0].Time >= since {
-		newest := page[0].OrderID
-		next := history().StartTime(max(since, 1))
-		for n := 1; ; n++ {
-			if page, err = d.orders(ctx, next.Do); len(page) == 0 {
-				break
-			}
-			last := page[len(page)-1].OrderID
-			all = append(all, page...)
-			next = history().OrderID(last + 1)
-			if last >= newest {
-				break
-			}
-			if n == maxPages {
-				return nil, 0, fmt.Errorf("listing orders: read %d, and there are more", len(all))
-			}
-		}
+		page, err = d.ordersBefore(ctx, page[0].OrderID, ms, since)
+		all = append(all, page...)
 	}
 	if err != nil {
 		return nil, 0, err
@@ -281,4 +267,42 @@ func (d *driver) history(ctx context.Context, ms int64) (all []*sdk.Order, since
 		return nil, 0, fmt.Errorf("listing orders: %w", errMalformed) // it may be ours, and would be left out
 	}
 	return all, since, nil
+}
+
+// historyPage returns a request for one page of the symbol's orders, by default the newest.
+func (d *driver) historyPage() *sdk.ListOrdersService {
+	return d.api.NewListOrdersService().Symbol(d.config.Pair).Limit(pageSize)
+}
+
+// backlog holds the pages that ordersBefore has read for the Unix time ms in milliseconds, oldest first.
+type backlog struct {
+	ms     int64
+	orders []*sdk.Order
+}
+
+// ordersBefore returns at least the orders from the time ms up to the order with that number. since is ms on the
+// exchange's clock. A busy account has more of them than one call has time for. So after an error, the next
+// call for the same time resumes at the page that failed.
+func (d *driver) ordersBefore(ctx context.Context, number, ms, since int64) ([]*sdk.Order, error) {
+	b := &d.backlog
+	if b.ms != ms {
+		*b = backlog{ms: ms}
+	}
+	for range maxPages {
+		next := d.historyPage().StartTime(max(since, 1))
+		if n := len(b.orders); n > 0 {
+			next = d.historyPage().OrderID(b.orders[n-1].OrderID + 1)
+		}
+		page, err := d.orders(ctx, next.Do)
+		if err != nil {
+			return nil, err
+		}
+		b.orders = append(b.orders, page...)
+		if len(page) == 0 || page[len(page)-1].OrderID >= number {
+			all := b.orders
+			*b = backlog{}
+			return all, nil
+		}
+	}
+	return nil, fmt.Errorf("listing orders: read %d, and there are more", len(b.orders))
 }

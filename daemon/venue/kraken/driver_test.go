@@ -240,7 +240,7 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 		"an endless answer": {krakentest.Fault{
 			Body: `{"error":[],"pad":"` + strings.Repeat("x", maxResponseBytes) + `"}`,
 		},
-			core.Ambiguous, "the response exceeds", false},
+			core.Ambiguous, "the response is too large", false},
 		"the engine is away": {krakentest.Fault{Errors: []string{"EService:Unavailable"}}, core.Ambiguous,
 			"EService:Unavailable", false},
 		"busy": {krakentest.Fault{Errors: []string{"EService:Busy"}}, core.Ambiguous,

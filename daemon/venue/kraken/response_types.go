@@ -84,6 +84,8 @@ type (
 	}
 	openOrders struct {
 		Open map[string]order `json:"open"`
+		// whole is set by openWith if no filter was used.
+		whole bool
 	}
 	closedOrders struct {
 		Closed map[string]order `json:"closed"`

@@ -20,9 +20,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/transcript"
 )
 
-// maxResponseBytes bounds a response before it is decoded. The longest, 50 closed orders, has about
-// 50 KiB.
-const maxResponseBytes = 256 << 10
+// maxResponseBytes bounds a response before it is decoded. Only the list of open orders can exceed it,
+// because that has no pages and no filter by pair. About 4,000 orders fit.
+const maxResponseBytes = 2 << 20
 
 // client signs a request, sends it once, and decodes the response. It makes one call at a time.
 type client struct {
@@ -166,6 +166,15 @@ func (c *client) signed(ctx context.Context, keep reserve, method string, form u
 	if f != nil {
 		f.private = true
 	}
+	if method == "OpenOrders" && len(form) == 0 && (f == nil || f.tooLarge) {
+		c.access.NoteOpenOrders(c.now(), f != nil)
+		c.noteAccess(method, form, nil) // The exchange has served the request.
+		if f != nil {
+			f.tooManyOpen = true
+			f.text = venue.ErrTooManyOpenOrders.Error()
+		}
+		return f
+	}
 	c.noteAccess(method, form, f.translate())
 	return f
 }
@@ -208,7 +217,12 @@ func (c *client) send(request *http.Request, form string, into any) *failure {
 		return f
 	}
 	if err != nil {
-		return &failure{sent: reply.Sent, timedOut: errors.Is(err, httpx.ErrTimeout), text: err.Error()}
+		return &failure{
+			sent:     reply.Sent,
+			timedOut: errors.Is(err, httpx.ErrTimeout),
+			tooLarge: errors.Is(err, httpx.ErrTooLarge),
+			text:     err.Error(),
+		}
 	}
 	c.body = reply.Body
 	return decode(reply.Body, into)

@@ -183,7 +183,7 @@ func (c *client) inOutage() (failing bool) {
 // noteRead counts the result of a read for rule 8. The caller holds the lock.
 func (k *Key) noteRead(now time.Time, f *failure) {
 	switch {
-	case f == nil || f.gone:
+	case f == nil || f.gone || f.tooManyOpen:
 		k.failures = 0
 	case f.sent && !f.rejected: // A key that lacks one permission must not delay its other reads.
 		k.failures++
