@@ -31,7 +31,7 @@ const (
 	// Manual.
 	InvariantBroken AnomalyCode = "InvariantBroken"
 	// Stalled: a position was held for too long without progress, or with an exit pending. Ticks
-	// that wait only for startup reconciliation, or for the venue while a stop rests, do not count.
+	// that only wait do not count: see exit_stall.go.
 	Stalled AnomalyCode = "Stalled"
 	// PreTradeDenied: the pre-trade check denied the kernel's buy.
 	PreTradeDenied AnomalyCode = "PreTradeDenied"
