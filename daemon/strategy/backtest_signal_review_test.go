@@ -279,9 +279,10 @@ taud.run(lambda c: ["keep"] * len(c["time"]), 1, lambda c, i, s, p: dict(s, why=
 		{3 * hourMS, 0, 0, 6, "5.0 6.0"},
 	} {
 		price := step.price * fixed.One
+		bar := strategy.Bar{MS: int64(i+1) * hourMS, Open: price, High: price, Low: price, Close: price, Volume: "1"}
 		got := live.Ask(t.Context(), &strategy.Request{
 			Tick: uint64(i + 1),
-			Bar:  strategy.Bar{MS: int64(i+1) * hourMS, Open: price, High: price, Low: price, Close: price, Volume: "1"},
+			Bar:  bar,
 			Position: &strategy.Position{
 				Quantity: one, Entry: 5 * one, OpenedMS: step.opened, High: step.high, Low: step.low,
 			},
