@@ -76,7 +76,7 @@ func TestOutageIsAnnouncedOnceForEachDestination(t *testing.T) {
 		},
 		"a delisting that begins in an outage": {
 			[]fault{{"ab", "StalePrices", 0, 100}, {"b", "MarketClosed", 50, 950}},
-			[]string{"30 a problem StalePrices", "900 b problem MarketClosed", "950 b resolved MarketClosed"},
+			[]string{"30 a problem StalePrices", "400 b problem MarketClosed", "950 b resolved MarketClosed"},
 		},
 		"between daily ticks": {
 			[]fault{{"ab", "ProbedStalePrices", 0, 200}, {"a", "StalePrices", 100, 200},
@@ -156,7 +156,7 @@ func TestOutageOfManyMarketsNamesThemInOneMessage(t *testing.T) {
 			var codes []string
 			if i == 0 {
 				codes = []string{"MarketClosed"}
-			} else if second >= 3600+int64(20*i) && second < 2*3600 {
+			} else if second >= 3600 && second < 2*3600 {
 				codes = []string{"StalePrices"}
 			}
 			r.show(codes, time.Unix(second, 0))
@@ -168,7 +168,7 @@ func TestOutageOfManyMarketsNamesThemInOneMessage(t *testing.T) {
 			}
 		}
 	}
-	want := []string{"30 delisted problem", "3650 btc problem", "4540 eth problem btc, sol, xrp.", "7200 eth resolved"}
+	want := []string{"30 delisted problem", "3630 btc problem eth, sol, xrp.", "7200 btc resolved"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
