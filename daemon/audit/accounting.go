@@ -150,6 +150,8 @@ func (a *Auditor) command(rec *ledger.Record, c *commandRecord) (*books, error) 
 			a.noteStatement(rec, ManualSale, "", sale)
 		}
 		return c.Books, a.adoptSell(c.Adopt)
+	case c.Correction != nil:
+		return c.Books, a.correctEstimate(rec, c.Correction)
 	case c.Cancel != "":
 		a.noteCancel(c.Cancel)
 	case c.Hold.positive():
@@ -192,6 +194,9 @@ func (a *Auditor) outcome(rec *ledger.Record, out *outcomeRecord) (*books, error
 	a.noteCoinsOnHold(o, out)
 	if err := a.bookOutcome(o, out); err != nil {
 		return nil, err
+	}
+	if out.Estimated && out.Resolution == nil {
+		a.noteEstimate(o, out)
 	}
 	if out.Resolution == nil {
 		a.noteUnusualFills(rec, o, out.Fills)

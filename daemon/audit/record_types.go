@@ -93,9 +93,12 @@ type books struct {
 	// Resolved is only in a snapshot.
 	Resolved []struct {
 		ID       string
-		Action   struct{ Side string }
+		Action   order
 		Booked   totals
 		Verified bool
+
+		Estimated bool
+		EntryTick uint64 `json:"entry_tick"`
 	}
 }
 
@@ -103,6 +106,7 @@ type position struct {
 	Qty, Cost, Entry, High number
 	Reserve                reserve
 	StopRetryGap           number `json:"stop_retry_gap"`
+	EntryTick              uint64 `json:"entry_tick"`
 }
 
 type reserve struct {
@@ -224,6 +228,7 @@ type outcomeRecord struct {
 	Gas, Edited      number
 	External         bool
 	Transient        bool
+	Estimated        bool
 	VenueMS          int64 `json:"venue_ms"`
 	Resolution       *struct{}
 	Books            *books
@@ -241,4 +246,6 @@ type commandRecord struct {
 	Opening  *books
 	Adopt    *order
 	Books    *books
+
+	Correction *correction
 }

@@ -31,6 +31,8 @@ type Latch struct {
 	Paused bool `json:"paused,omitempty"`
 	// Unrecorded is the ID of the order for which the daemon has paused itself, or "".
 	Unrecorded string `json:"unrecorded,omitempty"`
+	// ManualSale is true from a sale of reconcile_sale_after_cancel.go until the next resume.
+	ManualSale bool `json:"manual_sale,omitempty"`
 	// Flattened is true after a flatten.
 	Flattened bool `json:"flattened,omitempty"`
 	// ManualHalt is true if State.Halted is a user's halt, and not the daemon's own.
@@ -62,6 +64,7 @@ func (s *State) applyControl(c *Command) {
 	case c.Control == controlcmd.Resume && c.Names(s.Incident()):
 		s.Latch.Paused = false
 		s.Latch.Unrecorded = ""
+		s.Latch.ManualSale = false
 		s.Latch.Flattened = false
 		s.Latch.ManualHalt = false
 		s.Halted = ""

@@ -293,6 +293,8 @@ type Command struct {
 	Lost            LostLedger       `json:"lost,omitzero"`
 	// Adopt is a sell found at the venue, which becomes the open intent: see reconcile_unrecorded_sell.go.
 	Adopt *Adoption `json:"adopt,omitempty"`
+	// Correction replaces an order's estimated cost: see reconcile_estimated_cost.go.
+	Correction *Correction `json:"correction,omitempty"`
 }
 
 // ApplyCommand returns the state after a command. The end of a quarantine and OperatorFlatten take
@@ -300,6 +302,9 @@ type Command struct {
 func ApplyCommand(s State, c *Command) State {
 	if c.OpeningBalances != nil {
 		return c.OpeningBalances.apply(&s, c.MS)
+	}
+	if c.Correction != nil {
+		return s.corrected(c.Correction)
 	}
 	if c.Adopt != nil {
 		s.adopt(c.Adopt, c.MS)

@@ -130,7 +130,7 @@ func TestTickNotesWhetherThePositionIsCovered(t *testing.T) {
 		o.BalanceUnsettled = c.unsettled
 		w.tick(o)
 		if c.surplus != "" {
-			want = core.Covered{MS: o.MS, Surplus: val(c.surplus)}
+			want = core.Covered{MS: o.MS, Surplus: val(c.surplus), Earlier: want.Surplus, EarlierMS: o.MS}
 		}
 		if got := w.state.Position.Missing.Qty; w.state.Covered != want || got != val(c.missing) {
 			t.Errorf("%s: want %+v and %s missing, got %+v and %s", name, want, c.missing, w.state.Covered, got)

@@ -48,6 +48,8 @@ type Adoption struct {
 	// ID is the client order ID. For a manual sale, it is the venue's own.
 	ID string `json:"id"`
 	Action
+	// AfterCancel is true for a sale that only a cancel ties to the position: see reconcile_sale_after_cancel.go.
+	AfterCancel bool `json:"after_cancel,omitempty"`
 }
 
 // Adoption builds the Adoption for a sell that the venue lists. It returns nil unless the sell has

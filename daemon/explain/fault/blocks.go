@@ -45,6 +45,16 @@ var blocks = map[Code]Row{
 		Block:   Pause,
 		Notify:  AtOnce,
 	},
+	reason.ManualSale: {
+		Consequence: buysNothing,
+		Cause: "you cancelled the stop order and sold about the position at the exchange. If those were your own " +
+			"coins, nothing guards the rest. The agent has booked that sale as its own",
+		Remedy:  "check the account's coins, then resume the agent",
+		Command: "resume",
+		Ends:    ByUser,
+		Block:   Pause,
+		Notify:  AtOnce,
+	},
 	reason.KillSwitch: {
 		Consequence: Consequence{Clause: "the agent buys nothing, and may have to sell its position"},
 		Cause:       "the RiskPolicy's kill switch is engaged",

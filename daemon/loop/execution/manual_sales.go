@@ -40,8 +40,17 @@ func (e *Executor) awaitsSale() bool {
 	return e.sales.gone > 0 && !e.sales.conclusive && e.Clock.Boot() < e.sales.since+salePatience
 }
 
-// BookSales books the listed sales that explain a shortfall in the account, which may be nil.
+// BookSales books the owner's sales of the position, given a tick's balances. An error means that a record
+// could not be written.
 func (e *Executor) BookSales(ctx context.Context, a *core.Account) error {
+	if _, err := e.checkSaleAfterCancel(ctx, a, e.State.Open == nil); err != nil { // The tick itself may sell.
+		return err
+	}
+	return e.bookShortfall(ctx, a)
+}
+
+// bookShortfall books the listed sales that explain a shortfall in the account, which may be nil.
+func (e *Executor) bookShortfall(ctx context.Context, a *core.Account) error {
 	v, lists := e.Venue.(venue.SaleLister)
 	if !lists || a == nil || a.Err != "" || e.Reconciling() != "" {
 		return nil
@@ -111,7 +120,8 @@ func (e *Executor) bookSale(sale *core.Adoption) error {
 // findSales returns the parts of the listed sells that took the position's coins, and are not booked.
 func (e *Executor) findSales(ctx context.Context, v venue.SaleLister) (sales []*core.Adoption, _ error) {
 	trades, err := v.TradesSince(ctx, e.State.Covered)
-	if err != nil {
+	// If the owner has fewer coins than the position, a sale after a cancel leaves a shortfall too.
+	if err != nil || e.matchSales(trades) {
 		return nil, err
 	}
 	for i, qty := range positionsShares(e.State, trades, e.sales.gone) {

@@ -44,7 +44,7 @@ func (e *Executor) contradictsStop(a *core.Account, stop *venue.OrderStatus) boo
 
 // checkEmpty returns the status of the open order, given the venue's.
 func (e *Executor) checkEmpty(ctx context.Context, status venue.OrderStatus) venue.OrderStatus {
-	return e.checkEmptySell(ctx, e.checkEmptyBuy(ctx, status))
+	return e.checkEmptySell(ctx, e.checkEmptyBuy(ctx, e.checkEstimatedBuy(ctx, status)))
 }
 
 // checkEmptySell returns the status of the open order. That is not final, if the order is a sell that

@@ -484,6 +484,13 @@ var causes = []cause{
 		set: func(w *world) { w.command(core.Command{Unrecorded: true, OrderID: core.OrderIDMark}) },
 	},
 	{
+		name: "the pause after a manual sale", parts: "command", blocks: reason.ManualSale,
+		set: func(w *world) {
+			w.command(core.Command{Control: controlcmd.Pause})
+			w.s.Latch.ManualSale = true
+		},
+	},
+	{
 		name: "flatten", parts: "command", blocks: reason.Flatten, exits: reason.Flatten,
 		set: func(w *world) { w.command(core.Command{Control: controlcmd.Flatten}) },
 	},

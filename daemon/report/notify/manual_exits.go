@@ -48,8 +48,8 @@ type ownCoins struct {
 }
 
 // announceManualSale names flatten --keep-coins once per position, if the owner's own coins have shrunk
-// by the position's size, give or take a tenth. The agent can't tell whose coins the owner meant to
-// sell, so it goes on guarding a position that the owner may believe closed.
+// by the position's size, give or take a tenth. Without a cancel of its stop, the agent goes on guarding a
+// position that the owner may believe closed.
 func (n *Notifier) announceManualSale(status loop.RunStatus) {
 	s := status.State
 	held := s.Position.Qty
@@ -65,29 +65,19 @@ func (n *Notifier) announceManualSale(status loop.RunStatus) {
 		own.most = n.last.Covered.Surplus
 		own.last = own.most
 	}
-	now := ownersBalance(status)
-	fits := func(gone fixed.Value) bool { return max(gone-held, held-gone) <= held/10 }
-	if !own.told && (fits(own.most-now) || fits(own.last-now)) {
+	if c := s.Position.Cancel; c.MS != 0 && status.NowMS() <= c.LastMS+core.SaleWindowMS { // The sale may be booked.
+		return
+	}
+	now := s.Covered.Surplus
+	if !own.told && (s.AboutThePosition(own.most-now) || s.AboutThePosition(own.last-now)) {
 		own.told = true
 		n.post(Notification{
 			Event:    SoldByHand,
 			Position: held.String(),
 			Text: "Your own coins have shrunk by about the agent's position of " + n.coins(held) + ". If you " +
-				"meant to sell that position, run " + n.command("flatten") + " --keep-coins. Otherwise the agent " +
-				"will later sell the same amount from your coins.",
+				"meant to sell that position, run " + n.command("flatten") + " --keep-coins.",
 		})
 	}
 	own.most = max(own.most, now)
 	own.last = now
-}
-
-// ownersBalance returns the account's latest known balance beyond the position. A step that replaces a
-// cancelled stop has read the balance since the last tick, and the next tick may be a day away.
-func ownersBalance(status loop.RunStatus) fixed.Value {
-	if step := status.Step; step != nil && step.Act != nil && step.Act.Trigger > 0 {
-		if a := step.Obs.Account; a != nil && a.Err == "" && !a.Assumed && a.Base >= step.Position {
-			return a.Total() - step.Position
-		}
-	}
-	return status.State.Covered.Surplus
 }

@@ -6,10 +6,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/taudaemon/taudaemon/api/controlcmd"
-	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 )
 
@@ -25,8 +23,7 @@ func TestKeptCoinsAreAnnouncedAsAskedFor(t *testing.T) {
 
 func TestOwnCoinsThatShrinkByThePositionGetOneMessage(t *testing.T) {
 	const hint = "Your own coins have shrunk by about the agent's position of 1 ETH. If you meant to sell that " +
-		"position, run taud flatten --agent eth --keep-coins. Otherwise the agent will later sell the same amount " +
-		"from your coins."
+		"position, run taud flatten --agent eth --keep-coins."
 	for _, c := range []struct {
 		balances []string
 		want     []string
@@ -50,13 +47,11 @@ func TestOwnCoinsThatShrinkByThePositionGetOneMessage(t *testing.T) {
 	s := held("1")
 	s.Covered.Surplus = 5 * fixed.One
 	r.Resume(&s, false)
-	newStop := &core.Step{
-		Position: fixed.One,
-		Act:      &core.Action{Trigger: fixed.One},
-		Obs:      &core.StepObservation{Account: &core.Account{Base: 5 * fixed.One}},
-	}
-	r.Observe(loop.RunStatus{State: &s, Boot: &core.Boot{}, Step: newStop}, &v1alpha1.Report{})
-	r.expect(hint)
+	afterCancel := s
+	afterCancel.Position.Cancel = core.StopCancel{MS: 1, LastMS: 1}
+	afterCancel.Covered.Surplus = 4 * fixed.One
+	r.see(afterCancel)
+	r.expect()
 }
 
 func TestOrderThatIsLeftBehindIsNamed(t *testing.T) {

@@ -108,6 +108,9 @@ func (v *Venue) noteReport(o venue.Order, r *OrderReport) {
 	v.live.ref = cmp.Or(r.Ref, v.live.ref)
 	v.live.ms = cmp.Or(r.MS, v.live.ms)
 	v.live.endMS = r.EndMS
+	if o.Side == core.Buy {
+		v.lastBuy = v.live
+	}
 	if r.State == Open {
 		v.live.unlistedSince = time.Time{}
 	}

@@ -100,7 +100,7 @@ func (v *Venue) TradesSince(ctx context.Context, c core.Covered) (trades []venue
 			return nil, fmt.Errorf("expected an order's ID and executed quantity, found %s", r.Executed.Words())
 		}
 		t := venue.Trade{ID: r.Ref, Side: r.Side, Qty: qty, EndMS: r.endedAt()}
-		t.Sale = func(ctx context.Context) (core.Sale, error) { return saleOf(ctx, &r, qty) }
+		t.Sale = func(ctx context.Context) (core.Sale, error) { return v.saleOf(ctx, &r, qty) }
 		if ours {
 			t.ID = c.Stop
 		}
@@ -115,8 +115,11 @@ func (v *Venue) TradesSince(ctx context.Context, c core.Covered) (trades []venue
 func (r *OrderReport) endedAt() int64 { return max(r.MS, r.EndMS) }
 
 // saleOf returns the fills of an ended sell as one.
-func saleOf(ctx context.Context, r *OrderReport, executed fixed.Value) (core.Sale, error) {
+func (v *Venue) saleOf(ctx context.Context, r *OrderReport, executed fixed.Value) (core.Sale, error) {
 	total, err := r.Totals(ctx, executed)
+	if err == nil && total.Notional == 0 && executed >= v.driver.Market().Lot.MinQty {
+		err = errNoCost
+	}
 	if err != nil {
 		return core.Sale{}, fmt.Errorf("order %s: %w", r.Ref, err)
 	}

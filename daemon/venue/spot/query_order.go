@@ -25,7 +25,7 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) (result venue.OrderSta
 		return v.statusAfterCancel(ctx, o, Unguarded)
 	case isExit(o) && v.live.id == o.ID:
 		return v.status(ctx, o, Unguarded)
-	case isStop && !o.Urgent && venue.Within(v.now(), v.stop.restingAt, v.timing.StopAge):
+	case isStop && !o.Urgent && venue.Within(v.now(), v.stop.restingAt, v.stopStatusAge()):
 		return venue.OrderStatus{Result: core.Pending, Reason: stillOpen}
 	}
 	return v.status(ctx, o, Ordinary)

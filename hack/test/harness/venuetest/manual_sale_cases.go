@@ -48,9 +48,33 @@ var handCases = []struct {
 	{steps: "no-history cancel 15s guarded", position: "0.1"},
 	{steps: "cancel offer 15s guarded tick 1m", own: "1", ownLeft: "1", position: "0.1"},
 	{steps: "crash cancel offer start 1m guarded flatten 15s", own: "1", ownLeft: "1", position: "0"},
-	{steps: "cancel 0.1 15s guarded fall 30s", own: "1", ownLeft: "0.9", position: "0"},
 	{steps: "0.5 1s cancel 15s guarded 1m", own: "1", ownLeft: "0.5", position: "0.1"},
 	{steps: "cancel empty 40s heal guarded", position: "0.1"},
+
+	// After a cancel, a sale of about the position is booked, although the owner's coins cover the position.
+	{steps: "cancel 0.1 15s paused fall 30s", own: "1", ownLeft: "1", position: "0"},
+	{steps: "cancel 9m 0.1 5s paused fall 30s", own: "1", ownLeft: "1", position: "0"},
+	{steps: "cancel 9m cancel 9m 0.1 5s paused", own: "1", ownLeft: "1", position: "0"},
+	{steps: "cancel 15s crash 0.1 start 15s paused", own: "1", ownLeft: "1", position: "0"},
+	{steps: "crash cancel 0.1 hours start 1m paused", own: "1", ownLeft: "1", position: "0"},
+	{steps: "cancel 0.04 20s 0.06 15s paused", own: "1", ownLeft: "1", position: "0"},
+	{steps: "cancel 0.092 15s paused guarded", own: "1", ownLeft: "1", position: "0.008"},
+	{steps: "cancel 0.092 15s 0.008 15s paused", own: "1", ownLeft: "1", position: "0"},
+	{steps: "cancel 0.108 15s paused", own: "1", ownLeft: "0.992", position: "0"},
+	{steps: "cancel 0.1 15s paused", own: "0.03", ownLeft: "0.03", position: "0"},
+	{steps: "lag cancel 0.1 1m paused", own: "0.03", ownLeft: "0.03", position: "0"},
+	{steps: "lag cancel 15s 0.1 30s paused", own: "1", ownLeft: "1", position: "0"},
+	{steps: "no-history cancel 0.1 1m guarded heal 1m paused", own: "1", ownLeft: "1", position: "0"},
+	{steps: "cancel 0.5 15s guarded 0.1 15s paused", own: "1", ownLeft: "0.5", position: "0"},
+	{steps: "deposit cancel 15s crash 0.1 start 15s paused", ownLeft: "0.1", position: "0"},
+
+	// Nothing else is.
+	{steps: "0.1 1s cancel 1m guarded", own: "1", ownLeft: "0.9", position: "0.1"},
+	{steps: "cancel 0.089 1m guarded", own: "1", ownLeft: "0.911", position: "0.1"},
+	{steps: "cancel 0.111 1m guarded", own: "1", ownLeft: "0.889", position: "0.1"},
+	{steps: "cancel withdraw 1m guarded", own: "1", ownLeft: "0.9", position: "0.1"},
+	{steps: "cancel 0.1 deposit 1m guarded", own: "1", ownLeft: "1", position: "0.1", ownSale: true},
+	{steps: "cancel 601s 0.1 1m guarded", own: "1", ownLeft: "0.9", position: "0.1"},
 
 	// A cancel that is confirmed in error traps no position.
 	{steps: "ignore-cancel flatten 20s", position: "0"},
@@ -58,7 +82,7 @@ var handCases = []struct {
 	// flatten --keep-coins ends the position, and no later fall sells the owner's coins.
 	{steps: "keep fall 30s", ownLeft: "0.1", position: "0", ownSale: true},
 	{steps: "rise tick 1m keep tick fall 30s", own: "1", ownLeft: "1.1", position: "0", ownSale: true},
-	{steps: "cancel 0.1 15s guarded keep fall 30s", own: "1", ownLeft: "1", position: "0", ownSale: true},
+	{steps: "0.1 15s guarded keep fall 30s", own: "1", ownLeft: "1", position: "0", ownSale: true},
 	{steps: "halt rise cancel 0.1 ask-keep start fall 30s", own: "1", ownLeft: "1", position: "0", ownSale: true},
 	{steps: "crash cancel 0.1 fall ask-keep start 1m tick", own: "1", ownLeft: "1", position: "0", ownSale: true},
 	{steps: "ignore-cancel keep 1m tick fall 30s", ownLeft: "0.1", position: "0", ownSale: true},
@@ -171,6 +195,10 @@ var handSteps = map[string]func(*Venue){
 	"sold": func(v *Venue) {
 		v.within(0, "an account without coins", func() bool { return v.Books().Base == -fixed.One })
 	},
+	"paused": func(v *Venue) {
+		v.within(0, "a pause for the sale", func() bool { return v.State().Latch.Paused && v.State().Latch.ManualSale })
+	},
+	"hours":      func(v *Venue) { v.Clock.Advance(3 * time.Hour) },
 	"quick-tick": func(v *Venue) { v.Must(v.Loop.Tick(v.T.Context())) },
 
 	"hold-half":           (*Venue).holdHalf,

@@ -114,11 +114,8 @@ func (v *Venue) estimateFee() {
 	v.Inject[NoFee](core.Action{})
 	v.Start()
 	v.Tick(1)
-	v.Idle(28 * time.Second)
-	if v.Holding() {
-		v.T.Fatalf("want the buy to wait for its fee, got %+v", v.Outcomes())
-	}
-	v.within(8*time.Second, "a stop", func() bool { return v.Books().Stops == 1 })
+	// The balances show the buy at once, unless its fee was taken in coins.
+	v.within(36*time.Second, "a stop", func() bool { return v.Books().Stops == 1 })
 	estimated := func(o core.Outcome) bool { return strings.Contains(o.Reason, "estimated") }
 	if !slices.ContainsFunc(v.Outcomes(), estimated) {
 		v.T.Errorf("want a record of the estimate, got %+v", v.Outcomes())
@@ -227,11 +224,15 @@ func (v *Venue) hideBuy() {
 	})
 	v.Tick(1)
 	v.Idle(2 * time.Minute)
-	if open := v.State().Open; open == nil || !open.Ambiguous {
-		v.T.Fatalf("want the buy's status to stay unknown, got %+v", v.Outcomes())
+	if open := v.State().Open; !v.Holding() && (open == nil || !open.Ambiguous) { // A fee in coins leaves it unknown.
+		v.T.Fatalf("want the buy to be booked or to stay unknown, got %+v", v.Outcomes())
 	}
 	v.Heal()
-	v.within(time.Minute, "the buy's fill", v.Holding)
+	v.within(time.Minute, "the buy's true cost", func() bool { return v.Holding() && v.State().Estimates() == nil })
+	v.checkExecuted(0, 1)
+	if b := v.Books(); b.Stops > 1 || v.State().Cash != b.Quote {
+		v.T.Errorf("want at most one stop, and the cash of %+v, got %s", b, v.State().Cash)
+	}
 }
 
 // checkStop requires that the first stop still works, and is the only order after the buy.

@@ -1,0 +1,97 @@
+package core
+
+import (
+	"cmp"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the rule for a manual sale on an account that has coins of the owner's too. No shortfall
+// shows such a sale. loop/execution/sale_after_cancel.go looks for it.
+//
+// The owner needs no cancel to sell their own coins. So a sale is the position's if all of these hold:
+//
+//   - Someone else has cancelled the exchange stop.
+//   - The venue lists consecutive sells of the position's quantity, give or take a tenth. They ended after
+//     that cancel, and within SaleWindowMS of the last such cancel.
+//   - The balance has fallen by at least nine tenths of the position.
+//
+// The sells are booked at their own prices. No list tells whose coins the owner meant, so the agent also
+// pauses. One command record does both, and a crash can't leave one without the other.
+
+// SaleWindowMS is for how long after a cancel a manual sale counts as the position's, in milliseconds.
+const SaleWindowMS = 10 * 60_000
+
+// StopCancel describes someone else's cancels of the position's exchange stop. Its zero value means none.
+type StopCancel struct {
+	// MS is the time from which a sale counts, and LastMS that of the latest cancel. Both are in Unix
+	// milliseconds on the venue's clock.
+	MS     int64 `json:"ms"`
+	LastMS int64 `json:"last_ms"`
+	// Surplus is the highest balance beyond the position since just before the cancel, in base units.
+	Surplus fixed.Value `json:"spare,omitzero"`
+}
+
+// Counts reports whether a sell that ended at the venue's Unix time ms may be the position's.
+func (c StopCancel) Counts(ms int64) bool { return c.MS <= ms && ms <= c.LastMS+SaleWindowMS }
+
+// noteCancel notes an outcome of the exchange stop, if it shows someone else's cancel.
+func (s *State) noteCancel(out *Outcome) {
+	if !out.External || out.VenueMS == 0 || out.Result != Cancelled && out.Result != Partial {
+		return
+	}
+	c := &s.Position.Cancel
+	if !c.Counts(out.VenueMS) {
+		*c = StopCancel{}
+	}
+	c.MS = cmp.Or(c.MS, out.VenueMS)
+	c.LastMS = out.VenueMS
+	c.Surplus = max(c.Surplus, s.Covered.Surplus, s.Covered.Earlier)
+}
+
+// noteSurplus raises StopCancel.Surplus to what the account shows. a may be nil.
+func (s *State) noteSurplus(a *Account) {
+	if c := &s.Position.Cancel; c.MS != 0 && a != nil && a.Err == "" {
+		c.Surplus = max(c.Surplus, max(a.Total(), 0)-s.Position.Qty)
+	}
+}
+
+// AboutThePosition reports whether qty is the position's quantity, give or take a tenth.
+func (s *State) AboutThePosition(qty fixed.Value) bool {
+	held := s.Position.Qty
+	return max(qty-held, held-qty) <= held/10
+}
+
+// SaleAfterCancel returns the Adoption that books the sales as one, under the venue's order ID id. It
+// returns nil if a fill is invalid. sales must not be empty, and are oldest first.
+func (p *Params) SaleAfterCancel(s *State, id string, sales []Sale) *Adoption {
+	all := sales[len(sales)-1]
+	if len(sales) > 1 {
+		var fills []Fill
+		for _, sale := range sales {
+			fills = append(fills, sale.Fill)
+		}
+		all.Fill = mergeFills(Sell, fills)
+	}
+	a := p.SaleAdoption(s, id, all, min(all.Qty, s.Position.Qty))
+	if a != nil {
+		a.AfterCancel = true
+	}
+	return a
+}
+
+// noteAdoptedSale keeps a booked manual sale from counting again, and pauses after one that this file's rule
+// has found.
+func (s *State) noteAdoptedSale(a *Adoption) {
+	if c := &s.Position.Cancel; c.MS != 0 {
+		c.MS = max(c.MS, a.ManualSale.MS+1, a.ManualSale.EndMS+1)
+	}
+	if !a.AfterCancel {
+		return
+	}
+	s.Latch.ManualSale = true
+	if s.Incident() == "" {
+		s.Latch.Incidents++
+		s.Latch.Paused = true
+	}
+}
