@@ -25,7 +25,7 @@ const (
 	notSold         harm = "covered positions that flatten or a fall did not sell"
 	notTold         harm = "unguarded positions without a notification"
 	notShown        harm = "unguarded positions that the status shows as guarded"
-	bookedTooMuch   harm = "manual sales that were booked without a shortfall"
+	bookedTooMuch   harm = "manual sales that were booked without a shortfall or a pause"
 	roomGivenBack   harm = "write-offs that gave room back"
 	badLedger       harm = "ledgers that fail their replay or their audit"
 )
@@ -274,7 +274,8 @@ func (m *meddler) judgeGuard() {
 		m.find(notShown, now, "%s with %+v and %+v", m.status.State(), r.Position, r.Losses)
 	}
 	remainder, _ := fixed.Parse(r.Position.Remainder) // 0 if there is none
-	if booked := m.net() - held - remainder; len(m.done) > 0 && booked > m.shortfall+m.market.step {
+	afterCancel := r.HasBlock(manualSale) && len(m.market.books().manual) > 0
+	if booked := m.net() - held - remainder; len(m.done) > 0 && !afterCancel && booked > m.shortfall+m.market.step {
 		m.find(bookedTooMuch, now, "%s is booked, and at most %s was missing", booked, m.shortfall)
 	}
 }

@@ -47,11 +47,12 @@ func TestExitSurvivesALateStatus(t *testing.T) {
 		{"the same with uneven responses", "steep flat foreign; oldstatus=60s spikes", 6 * s, 16},
 		{"the same without other coins, and a hidden hold", "steep flat; oldstatus=60s unheld", s, 8},
 		{"the same without other coins, and late balances", "steep flat; oldstatus=60s oldbalances=60s", s, 8},
+		{"the same with dust, and a hidden hold", "steep flat; oldstatus=60s unheld dust=0.00000003", s, 8},
 		{"balances that are a little late", "steep flat foreign; oldstatus=60s oldbalances=3s", 6 * s, 12},
 		{"a gap", "gap none foreign; oldstatus=60s", s, 39},
 		{"a raised stop", "stay none foreign risen; oldstatus=60s" + trailing, s, 0},
 		{"a raised stop and a gap", "gap none foreign risen; oldstatus=60s" + trailing, s, 32},
-		{"a buy before a fall", "steep none foreign latebuy; oldstatus=60s", 0, 50},
+		{"a buy before a fall", "steep none foreign latebuy; oldstatus=60s", 0, 25},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			line := withInitFile("kraken KCS " + c.trial)

@@ -53,6 +53,7 @@ type swarmWorld struct {
 	leaseLost     bool
 	commitTimeout time.Duration
 
+	lastFill  lastFill
 	testimony testimony
 	verdict   verdict
 }
@@ -144,7 +145,7 @@ func (s *swarmWorld) beginFaults() {
 	for _, f := range s.trial.faults {
 		switch {
 		case f.source != noSource || f.name == "ticker": // See sourcePrice and tickerBid.
-		case f.isOrdinary():
+		case f.isOrdinary() || f.name == appSaleFault:
 		case f.name == "dip":
 			bps, length, _ := strings.Cut(f.arg, "/")
 			s.dipBps = number(bps)
@@ -274,6 +275,8 @@ func (s *swarmWorld) serve(rw http.ResponseWriter, r *http.Request, body []byte)
 		s.servePrice(rw, r, n)
 	case atVenue && strings.HasSuffix(r.URL.Path, "Ticker") && s.tickerBid() != s.bid:
 		s.serveFalseTicker(rw, r)
+	case atVenue && s.trial.hasFault(noCostFault):
+		s.serveWithoutCosts(rw, r, body)
 	default:
 		return false
 	}

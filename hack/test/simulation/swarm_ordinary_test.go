@@ -27,7 +27,7 @@ const swapTime = 15 * time.Second
 // The ordinary conditions are written like faults. The market's conditions are in force from the start.
 // The late responses begin after the buy, or before it with the option lateBuy.
 var (
-	marketConditions = []string{"dear", "spikes"}
+	marketConditions = []string{"dear", "spikes", dustFault, noCostFault}
 	lateResponses    = []string{"oldstatus", "oldbalances", "unheld"}
 )
 
@@ -72,6 +72,7 @@ func drawOrdinaryTrial(t *testing.T, seed uint64) trial {
 	if chance(r, 60) {
 		c.options = append(c.options, ownersCoins)
 	}
+	c.drawAccountConditions(seed)
 	if venue != "kraken" {
 		return c
 	}
@@ -101,6 +102,7 @@ func (f swarmFault) isOrdinary() bool {
 
 // beginMarketConditions makes the venue dearer than the other sources, and its response times uneven.
 func (s *swarmWorld) beginMarketConditions() {
+	s.depositDust()
 	if f, found := s.trial.fault("dear"); found {
 		s.basis = number(f.arg)
 	}
@@ -119,7 +121,8 @@ func (s *swarmWorld) beginLateResponses() {
 
 // lateness is what decides whether a late status excuses a violation.
 type lateness struct {
-	// lateBuy is set if the status of the buy was late, and lateSell if that of a sell that left coins was.
+	// lateBuy is set if the status of the buy was late, and the balances could not stand in for it. lateSell
+	// is set if the status of a sell that left coins was late.
 	lateBuy, lateSell bool
 	// unprovable is set if the balances can't show in time that a cancelled stop has sold nothing.
 	unprovable bool
@@ -134,7 +137,7 @@ func (s *swarmWorld) lateness() lateness {
 		return o.side == core.Sell && triggered && o.total.Qty < o.qty
 	}
 	return lateness{
-		lateBuy:    s.trial.has(lateBuy),
+		lateBuy:    s.trial.has(lateBuy) && !s.trial.balancesShowBuy(),
 		lateSell:   slices.ContainsFunc(s.exchange.books().orders, leftCoins),
 		unprovable: s.trial.has(ownersCoins) && s.trial.hasFault("oldbalances", "unheld"),
 	}
@@ -143,14 +146,19 @@ func (s *swarmWorld) lateness() lateness {
 // judgeLateStatuses judges the time without a stop. It then waits until every status has arrived, and
 // judges the ledger.
 func (s *swarmWorld) judgeLateStatuses() {
-	f, late := s.trial.fault("oldstatus")
-	if !late {
+	var lag time.Duration
+	for _, f := range s.trial.faults {
+		if f.name == "oldstatus" || f.name == noCostFault {
+			lag += duration(f.arg)
+		}
+	}
+	if lag == 0 || s.trial.hasFault(appSaleFault) {
 		return
 	}
 	if !slices.ContainsFunc(s.trial.faults, func(f swarmFault) bool { return !f.isOrdinary() }) {
 		s.judge(swapsItsStop, &trade{}, s.stopGap.longest <= swapTime, "no stop for %v", s.stopGap.longest)
 	}
-	if !s.awaitQuietBooks(duration(f.arg) + exitTime) {
+	if !s.awaitQuietBooks(lag + exitTime) {
 		return
 	}
 	state, err := replayed(s.ledgerDir())

@@ -95,11 +95,16 @@ func (s *swarmWorld) play() {
 	}
 	tr := s.newTrade()
 	s.awaitStop(tr)
+	s.awaitStopOfLateBuy(tr)
 	s.beginLateResponses()
 	if s.trial.has(afterRise) {
 		s.rise(tr)
 	}
 	s.beginFaults()
+	if f, found := s.trial.fault(appSaleFault); found {
+		s.sellInApp(tr, f)
+		return
+	}
 	if s.trial.has(afterGrace) {
 		s.outlastGrace(tr)
 	}
@@ -188,16 +193,24 @@ func (s *swarmWorld) newTrade() *trade {
 	return tr
 }
 
-// awaitStop judges whether a slow buy gets its exchange stop. Both exchanges accept a stop that is
-// near the price, and is for more than a few dollars.
+// awaitStop judges whether a slow buy gets its exchange stop.
 func (s *swarmWorld) awaitStop(tr *trade) {
-	wanted := s.trial.has(slowFromBuy) && s.process != nil && s.process.config.Params.StopStepBps > 0
-	acceptable := tr.stop > 0.85*tr.entry && tr.floor*float(tr.books.coins) > 20
-	if !wanted || !acceptable {
-		return
+	if s.trial.has(slowFromBuy) && s.stopIsDue(tr) {
+		s.judgeFirstStop(tr, protectTime+s.delays.allowance()/2)
 	}
+}
+
+// stopIsDue reports whether the position must get an exchange stop. Both exchanges accept a stop that is
+// near the price, and is for more than a few dollars.
+func (s *swarmWorld) stopIsDue(tr *trade) bool {
+	wanted := s.process != nil && s.process.config.Params.StopStepBps > 0
+	return wanted && tr.stop > 0.85*tr.entry && tr.floor*float(tr.books.coins) > 20
+}
+
+// judgeFirstStop waits for the exchange stop, which must rest within limit of the buy.
+func (s *swarmWorld) judgeFirstStop(tr *trade, limit time.Duration) {
 	settled := func() bool { return !s.holds() || len(s.exchange.books().open()) > 0 }
-	for !settled() && time.Since(tr.bought) < protectTime+s.delays.allowance()/2 {
+	for !settled() && time.Since(tr.bought) < limit {
 		s.stepWith(tr)
 	}
 	s.verdict.stopAfter = time.Since(tr.bought)

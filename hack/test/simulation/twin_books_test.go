@@ -42,7 +42,7 @@ type app interface {
 }
 
 // twinMarket divides a market's coins and cash between the agent and the owner. The owner's sells use
-// up their own coins first.
+// up their own coins first, except a sell of about the position after a cancel.
 type twinMarket struct {
 	app
 	coin, quoteAsset string
@@ -59,6 +59,8 @@ type twinMarket struct {
 	// followed.
 	cancelled bool
 	saleKinds []string
+	// resumeIsDue is set from a sale for which the agent must pause until the owner has resumed it.
+	resumeIsDue bool
 	// adopted is set if the export has sold more than the agent's orders.
 	adopted bool
 }

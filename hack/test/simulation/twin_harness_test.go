@@ -232,6 +232,7 @@ func (w *twin) play() {
 				w.perform(a)
 			}
 		}
+		w.resumeAfterSale()
 		if w.script != nil && !w.script(w) {
 			return
 		}

@@ -1,17 +1,22 @@
 package simulation
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"net/http"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
 // deed is a kind of act of the account's owner.
@@ -130,7 +135,7 @@ func (w *twin) perform(a act) {
 	case withdrawCoins:
 		m.transferCoins(-own)
 	case sellOwnCoins:
-		if own < smallestPosition || !m.sell(own, 0, w.price(a.market, a.at)) {
+		if own < smallestPosition || m.countsAsPosition(own) || !m.sell(own, 0, w.price(a.market, a.at)) {
 			return
 		}
 		if rests {
@@ -152,12 +157,41 @@ func (w *twin) perform(a act) {
 	w.done = append(w.done, name)
 }
 
-// sellPosition sells a share of the position's size. That uses up the owner's own coins first.
+// manualSale is the reason of the pause after a sale that only a cancel ties to the position.
+const manualSale = "ManualSale"
+
+// countsAsPosition reports whether the agent takes a sale of qty for its own, although the owner has coins too.
+func (m *twinMarket) countsAsPosition(qty fixed.Value) bool {
+	return m.cancelled && m.owners() >= smallestPosition && distance(qty, m.agents()) <= m.agents()/10
+}
+
+// resumeAfterSale resumes an agent as soon as it shows that it has paused for the owner's sale.
+func (w *twin) resumeAfterSale() {
+	for _, m := range w.markets {
+		if !m.resumeIsDue || w.during(downtimes...) || w.during(halted, asleep) {
+			continue
+		}
+		var s report.Status
+		body, err := w.call(http.MethodGet, statusAddress+"/"+strings.ToLower(m.coin)+"/statusz", "")
+		if err == nil && json.Unmarshal(body, &s) == nil && s.Report != nil && s.Report.HasBlock(manualSale) {
+			m.resumeIsDue = false
+			must(command.Submit(w.stateDir(m), command.Request{Control: controlcmd.Resume}))
+		}
+	}
+}
+
+// sellPosition sells a share of the position's size. Unless that is about all of it, the sale uses up the
+// owner's own coins first.
 func (w *twin) sellPosition(a act, stopIsBack bool) {
 	m := w.markets[a.market]
 	held := m.agents()
 	qty := m.roundDown(min(held*a.percent/100, held+m.owners()))
 	share := max(qty-m.owners(), 0)
+	locked := share > 0
+	if m.countsAsPosition(qty) {
+		share = min(qty, held)
+		m.resumeIsDue = true
+	}
 	size := "a part"
 	if share == 0 {
 		size = "as much, but only own coins,"
@@ -167,7 +201,7 @@ func (w *twin) sellPosition(a act, stopIsBack bool) {
 	when := "before the stop is back"
 	switch {
 	case !stopIsBack:
-	case share > 0: // the app shows too few free coins
+	case locked: // the app shows too few free coins
 		when = "after a second cancel"
 		m.cancelStops()
 	default:

@@ -1,0 +1,68 @@
+package simulation
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+func expectBookedAppSale(t *testing.T, line string) {
+	t.Helper()
+	v := runLine(t, line)
+	if found := v.failure(); found != nil || !slices.Contains(v.judged, booksASaleInTheApp) {
+		t.Errorf("want a booked sale, got %v and %q\n%s", found, v.judged, must(parseTrial(line)).command())
+	}
+}
+
+func TestSaleInTheAppIsBooked(t *testing.T) {
+	for _, trial := range []string{
+		"kraken KCS sag none foreign; appsale=restart/2s/100/4s",
+		"kraken KCS sag none foreign; appsale=resting/29s/100/4s",
+		"kraken KCS sag flatten foreign; appsale=resting/13s/100/4s",
+		"kraken KCS sag none foreign; appsale=resting/13s/100/9s nocost=20s",
+		"binance BCS sag flat foreign; appsale=crash/7s/92/4s",
+		"binance BCS sag none foreign; appsale=resting/13s/100/2s",
+	} {
+		expectBookedAppSale(t, withInitFile(trial))
+	}
+}
+
+// Kraken's rate limit decides how often the balance is read, so each second since the cancel is a case of its own.
+func TestSaleInTheAppIsFoundWithinFourSecondsLong(t *testing.T) {
+	tier.Long(t)
+	for _, interval := range []string{"5s", "24h"} {
+		for delay := 0; delay < 130; delay += 3 {
+			trial := fmt.Sprintf("kraken KCS sag none foreign; appsale=resting/%ds/100/4s", delay)
+			expectBookedAppSale(t, withInitFile(trial)+"; tick.interval="+interval)
+		}
+	}
+}
+
+func TestWatchAfterACancelDelaysNoExit(t *testing.T) {
+	for _, venue := range []string{"kraken KCS", "binance BCS"} {
+		for _, withdraws := range []bool{false, true} {
+			trial := must(parseTrial(withInitFile(venue + " stay none foreign;")))
+			playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
+				w.timeUntil(w.stopIsOpen)
+				w.exchange.cancelStops()
+				w.stepFor(time.Minute)
+				if withdraws {
+					qty := w.exchange.books().coins
+					asset := w.giveOwner(-qty)
+					w.exchange.(app).transfer(asset, -qty)
+				}
+				w.stepFor(9 * time.Second)
+				w.price = scale(w.price, -1200) / cent * cent
+				took := w.timeUntil(func() bool { return !w.holds() })
+				if coins := w.exchange.books().coins; took > 2*time.Second || coins < 0 || coins > fixed.One/1000 {
+					t.Errorf("%s, with a withdrawal %t: want the position sold within 2s, got %s coins after %v",
+						venue, withdraws, coins, took)
+				}
+			})
+		}
+	}
+}
