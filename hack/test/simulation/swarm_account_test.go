@@ -111,7 +111,7 @@ func hideCosts(document any) {
 // balancesShowBuy reports whether nothing keeps the balances from showing at once that a buy has filled whole.
 func (c trial) balancesShowBuy() bool {
 	hinders := func(f swarmFault) bool {
-		return f.name == "oldbalances" || f.name == "depth" || !f.isOrdinary() && c.has(earlyFaults)
+		return f.name == "oldbalances" || !f.isOrdinary() && c.has(earlyFaults)
 	}
 	return !slices.ContainsFunc(c.faults, hinders)
 }

@@ -23,8 +23,6 @@ import (
 // PERCENT of the position. The fall follows the sale after LEAD.
 const appSaleFault = "appsale"
 
-const booksASaleInTheApp property = "12. books a sale in the app, and pauses"
-
 // The fixed seeds are those below these numbers.
 const (
 	shortAppSaleSwarm = 2
