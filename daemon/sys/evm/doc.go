@@ -13,9 +13,9 @@
 // because a URL may carry a key. None quotes a node's message: [MatchMessage] looks for phrases
 // that the caller knows.
 //
-// Nodes are reached over https, or on loopback. A response is read up to [MaxResponseBytes], and
-// no more responses are decoded than calls were made. No redirect is followed. Nothing is sent
-// twice.
+// Nodes are reached over https, or on loopback. A response is read up to [MaxResponseBytes], or
+// [MaxBlockBytes] for a whole block. No more responses are decoded than calls were made. No redirect is
+// followed. Nothing is sent twice.
 //
 // # Limitations
 //

@@ -21,9 +21,12 @@ import (
 )
 
 // MaxResponseBytes is the largest response that a Client reads. It bounds the memory that a node
-// can make the daemon allocate. The largest responses needed are headers of blocks with thousands
+// can make the daemon allocate. The largest usual responses are headers of blocks with thousands
 // of transactions.
 const MaxResponseBytes = 1 << 20
+
+// MaxBlockBytes replaces MaxResponseBytes for a Call of a whole block, with the data of all its transactions.
+const MaxBlockBytes = 4 << 20
 
 const (
 	requestTimeout = 30 * time.Second // for a caller whose ctx has no deadline
@@ -137,6 +140,8 @@ type Call struct {
 	Args   []any
 	// Result is a pointer that the response is decoded into.
 	Result any
+	// WholeBlock allows a response of up to MaxBlockBytes. It counts only for the first call of a batch.
+	WholeBlock bool
 	// Err is why there is no result. Do sets it to an *Error.
 	Err error
 }
@@ -244,16 +249,20 @@ func (c *Client) roundTrip(ctx context.Context, calls []*Call) *Error {
 		return failure(err)
 	}
 	defer func() { _ = resp.Body.Close() }()
-	body, err = io.ReadAll(io.LimitReader(resp.Body, MaxResponseBytes+1))
+	limit := MaxResponseBytes
+	if calls[0].WholeBlock {
+		limit = MaxBlockBytes
+	}
+	body, err = io.ReadAll(io.LimitReader(resp.Body, int64(limit)+1))
 	switch {
 	case resp.StatusCode != http.StatusOK:
 		return statusError(resp.StatusCode, body)
 	case err != nil:
 		return failure(err)
-	case len(body) > MaxResponseBytes:
+	case len(body) > limit:
 		return &Error{
 			Kind: NoResponse,
-			Text: fmt.Sprintf("expected a response of at most %d bytes, found more", MaxResponseBytes),
+			Text: fmt.Sprintf("expected a response of at most %d bytes, found more", limit),
 		}
 	}
 	return decode(body, calls)
