@@ -52,6 +52,7 @@ type driver struct {
 	pausedUntil     time.Time // the end of the pause after any rate limit but the ticker's
 	keyLimitedUntil time.Time // the same after a rate limit of the key
 	bidPausedUntil  time.Time // the same after a rate limit of the ticker
+	exchangeClosed  bool      // see system_status.go
 	lookedForStop   bool      // see findRestingStop
 	lateSell        string    // the last immediate sell that a query has shown as still open
 	missed          missedOrder

@@ -94,8 +94,8 @@ func (d *driver) Refresh(ctx context.Context, why spot.RefreshReason) error {
 	case spot.BeforeSwap:
 		ctx, cancel := venue.WithOptionalTimeout(ctx, optionalTimeout)
 		defer cancel()
-		if d.checkRateLimit() == nil {
-			_ = d.fetchPair(ctx)
+		if d.checkRateLimit() == nil && d.fetchPair(ctx) == nil && !d.exchangeClosed {
+			d.checkSystemStatus(ctx)
 		}
 		if d.checkRateLimit() == nil && d.clock.at.IsZero() {
 			_ = d.readClock(ctx)
@@ -169,6 +169,9 @@ func (d *driver) fetchPair(ctx context.Context) error {
 		}
 		d.pair = &p
 		d.pairAt = d.client.now()
+	}
+	if d.exchangeClosed {
+		d.checkSystemStatus(ctx)
 	}
 	return nil
 }
