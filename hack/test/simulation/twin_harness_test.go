@@ -315,8 +315,6 @@ func (w *twin) quote() {
 	status := "online"
 	if w.during(cancelOnly) {
 		status = "cancel_only"
-	} else if w.during(stopsRefused) {
-		status = "limit_only"
 	}
 	for i, market := range w.markets {
 		price := w.price(i, dayTime())

@@ -130,9 +130,7 @@ func (w *twin) hits(s spell, r *http.Request, body []byte) (hit bool) {
 	default:
 		hit = class == "order" && isStop && first
 	}
-	// An exit sends no stop, and neither does a move that has read the market's status.
-	passes := class == "cancel" || strings.HasSuffix(r.URL.Path, "/AssetPairs")
-	if hit || s.disruption == stopsRefused && passes {
+	if hit || s.disruption == stopsRefused && class == "cancel" { // An exit sends no stop.
 		w.swaps.met[s] = true
 	}
 	return hit
