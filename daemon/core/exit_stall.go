@@ -36,6 +36,3 @@ func (s *State) choosesToWait(p *Params, o *Observation) bool {
 	}
 	return false
 }
-
-// refusalsBeforePause is how many sells in a row the venue refuses before the next one waits for refusalPauseMS.
-const refusalsBeforePause = 2
