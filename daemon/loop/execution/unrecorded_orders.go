@@ -30,6 +30,9 @@ import (
 // The agent then pauses: it guards its position, and buys nothing. A halt would leave a gap unsold.
 // Only a ledger that was restored from its archive, and has booked every order, trades on.
 //
+// A new ledger may have replaced one that was lost, with its losses or its position. So it lists all orders of
+// the last day, and searches the year before that too: see venue.HistoryLister.
+//
 // No list is needed if the exchange stop still rests, because no other order is sent before that is
 // final. At an ordinary start, the list is read at once. If it keeps failing for listPatience, a position
 // goes on without it, because no sale may depend on that list. A flat agent waits for it.
@@ -58,6 +61,8 @@ type comparison struct {
 	placed []string
 	// ordinary is true if nothing suggests that the ledger lacks an order.
 	ordinary bool
+	// isNew is true if the list includes the account's history, because the ledger is new.
+	isNew bool
 	// fromArchive is true if the ledger was restored from its archive.
 	fromArchive bool
 	// listUntil is the time, by Clock.Boot, until which a previous process's order may still appear
@@ -88,6 +93,7 @@ func (e *Executor) beginComparison(r *replay.Replayer, b *core.Boot, incomplete 
 		since:    cmp.Or(r.SettledMS, replay.SettledAtFirstBoot(e.Clock.Wall().UnixMilli())) + 1,
 		known:    slices.Clone(r.OrderIDs),
 		ordinary: !incomplete,
+		isNew:    r.IsNew() && !e.Exposed(),
 		why:      "the exchange may need time to show new orders",
 	}
 	if s.intent != "" { // the outcome record that names this exit may never have been written
@@ -125,7 +131,18 @@ func (e *Executor) listOrders(ctx context.Context) ([]venue.Listed, error) {
 		ctx, cancel = e.Clock.WithTimeout(ctx, listPatience)
 		defer cancel()
 	}
+	if v, ok := e.Venue.(venue.HistoryLister); ok && e.startup.isNew {
+		return v.OrdersWithHistory(ctx, e.startup.since)
+	}
 	return e.Venue.(venue.OrderLister).OrdersSince(ctx, e.startup.since) //nolint:forcetypeassert // or since is 0
+}
+
+// period names the time whose orders are compared, for the status.
+func (c *comparison) period() string {
+	if c.isNew {
+		return "of the last year"
+	}
+	return "since " + time.UnixMilli(c.since).UTC().Format("15:04 UTC on 2 Jan")
 }
 
 // Unrecorded is an order that the venue has and the ledger lacked.

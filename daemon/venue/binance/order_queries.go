@@ -231,9 +231,13 @@ func (d *driver) Ended(ctx context.Context, ms int64) ([]spot.OrderReport, error
 	return d.reports(closed, 0), err
 }
 
-// Since implements spot.Driver.
-func (d *driver) Since(ctx context.Context, ms int64, _ spot.Need) ([]spot.OrderReport, error) {
+// Since implements spot.Driver. For spot.History it makes no further request, and so sees the open orders and
+// the newest page.
+func (d *driver) Since(ctx context.Context, ms int64, need spot.Need) ([]spot.OrderReport, error) {
 	all, since, err := d.history(ctx, ms)
+	if need == spot.History {
+		since -= venue.LookBack.Milliseconds()
+	}
 	return d.reports(all, since), err
 }
 

@@ -16,26 +16,42 @@ import (
 // maxPages bounds how many pages of closed orders one call reads. A page has 50 orders.
 const maxPages = 40
 
+// historyOrders is how many closed orders, of any pair, a listing for spot.History reads at least. Beyond the
+// first few, each page takes 6 s of the lowest rate limit, for which the first buy waits.
+const historyOrders = 200
+
 // The values of the parameter closetime.
 const (
 	byOpen  = "open"
 	byClose = "close"
 )
 
-// listing is the progress of Since or Ended.
-type listing struct {
-	by     string // the parameter closetime, which selects orders by when they were opened or closed
-	since  int64  // Unix milliseconds
-	from   int64  // the same on the exchange's clock
-	until  int64  // Unix seconds on the exchange's clock; 0 if that clock is unknown
-	seen   int64  // closed orders read so far, of any pair
-	orders []spot.OrderReport
+// selection is what a listing is asked for.
+type selection struct {
+	by      string // the parameter closetime, which selects orders by when they were opened or closed
+	since   int64  // Unix milliseconds
+	history bool   // whether it adds older orders, for spot.History
 }
 
-// add collects the pair's orders since l.since. state is the default for an order with an unknown
+// listing is the progress of Since or Ended.
+type listing struct {
+	selection
+	from   int64 // since on the exchange's clock
+	oldest int64 // the same, or the time from which the history is added
+	until  int64 // Unix seconds on the exchange's clock; 0 if that clock is unknown
+	seen   int64 // closed orders read so far, of any pair
+	// inHistory is set once the pages have passed from, so that all further ones are older.
+	inHistory bool
+	orders    []spot.OrderReport
+}
+
+// add collects the pair's orders since l.oldest. state is the default for an order with an unknown
 // status.
 func (l *listing) add(p *pair, list map[string]order, state spot.State) error {
 	for txid, x := range list {
+		if closedMS := unixMilli(x.CloseTime); l.history && 0 < closedMS && closedMS < l.from {
+			l.inHistory = true
+		}
 		if !p.lists(&x) || strings.Contains(x.Descr.Leverage, ":") {
 			continue
 		}
@@ -44,7 +60,7 @@ func (l *listing) add(p *pair, list map[string]order, state spot.State) error {
 			return fmt.Errorf("an order's opentm: expected Unix seconds, found %s", x.OpenTime.Words())
 		}
 		r.State = cmp.Or(r.State, state)
-		if r.MS >= l.from || l.by == byClose {
+		if r.MS >= l.oldest || l.by == byClose {
 			l.orders = append(l.orders, *r)
 		}
 	}
@@ -58,21 +74,22 @@ func (d *driver) Since(ctx context.Context, ms int64, need spot.Need) ([]spot.Or
 	}
 	// No sale is sent before a start has read this list, and one that fails is skipped. So it may use
 	// the calls that are kept for a sale, except for those of other markets.
-	if need == spot.Ordinary && !d.client.shared() {
-		return d.list(ctx, ms, byOpen, afterCancel)
+	s := selection{by: byOpen, since: ms, history: need == spot.History}
+	if need != spot.Flat && !d.client.shared() {
+		return d.list(ctx, s, afterCancel)
 	}
-	return d.list(ctx, ms, byOpen, ordinary)
+	return d.list(ctx, s, ordinary)
 }
 
 // Ended implements spot.Driver.
 func (d *driver) Ended(ctx context.Context, ms int64) ([]spot.OrderReport, error) {
-	return d.list(ctx, ms, byClose, ordinary)
+	return d.list(ctx, selection{by: byClose, since: ms}, ordinary)
 }
 
 // begin starts a listing. One by the time of opening starts with the open orders.
-func (d *driver) begin(ctx context.Context, ms int64, by string, keep reserve) (_ *listing, err error) {
+func (d *driver) begin(ctx context.Context, s selection, keep reserve) (_ *listing, err error) {
 	var open map[string]order
-	if by == byOpen {
+	if s.by == byOpen {
 		open, err = d.openInPair(ctx, keep)
 	} else {
 		err = d.learnPair(ctx)
@@ -80,10 +97,14 @@ func (d *driver) begin(ctx context.Context, ms int64, by string, keep reserve) (
 	if err != nil {
 		return nil, err
 	}
-	l := &listing{by: by, since: ms, from: ms}
+	l := &listing{selection: s, from: s.since}
 	// Ignore a smaller skew, which may be just measurement error.
 	if skew := d.ServerTime().Sub(d.client.machine.Wall()); skew.Abs() > optionalTimeout {
 		l.from += skew.Milliseconds()
+	}
+	l.oldest = l.from
+	if s.history {
+		l.oldest -= venue.LookBack.Milliseconds()
 	}
 	if !d.clock.at.IsZero() { // an order that is in flight now has a deadline at most maxLead ahead
 		l.until = d.ServerTime().Add(maxLead+venue.ListsLag).Unix() + 1
@@ -97,9 +118,9 @@ func (d *driver) begin(ctx context.Context, ms int64, by string, keep reserve) (
 // error, the next call for the same time resumes at the page that failed. Pages are newest first:
 // an order that closes meanwhile makes others appear twice, but none is skipped. The list ends
 // soon after the first call, so that a busy neighbour can't keep it growing.
-func (d *driver) list(ctx context.Context, ms int64, by string, keep reserve) ([]spot.OrderReport, error) {
-	if l := d.listing; l == nil || l.since != ms || l.by != by || by == byClose && l.seen == 0 {
-		begun, err := d.begin(ctx, ms, by, keep)
+func (d *driver) list(ctx context.Context, s selection, keep reserve) ([]spot.OrderReport, error) {
+	if l := d.listing; l == nil || l.selection != s || s.by == byClose && l.seen == 0 {
+		begun, err := d.begin(ctx, s, keep)
 		if err != nil {
 			return nil, err
 		}
@@ -109,27 +130,44 @@ func (d *driver) list(ctx context.Context, ms int64, by string, keep reserve) ([
 		return nil, err
 	}
 	l := d.listing
-	start := strconv.FormatInt(max(l.from/1000-1, 0), 10) // the exchange's start is exclusive
 	for range maxPages {
-		var closed closedOrders
-		form := url.Values{"start": {start}, "closetime": {by}, "ofs": {strconv.FormatInt(l.seen, 10)}}
-		if l.until != 0 && (!d.client.shared() || d.client.need != flat) { // else the pages serve every market
-			form.Set("end", strconv.FormatInt(l.until, 10))
-		}
-		if f := d.paused(d.client.private(ctx, keep, "ClosedOrders", form, &closed)); f != nil {
+		closed, f := d.nextPage(ctx, l, keep)
+		if d.paused(f) != nil {
 			return nil, fmt.Errorf("closed orders: %w", f)
 		}
 		if err := l.add(d.pair, closed.Closed, spot.Closed); err != nil {
 			return nil, err
 		}
 		l.seen += int64(len(closed.Closed))
-		if count, ok := closed.Count.Count(); len(closed.Closed) == 0 || ok && l.seen >= count {
+		count, counted := closed.Count.Count()
+		atEnd := len(closed.Closed) == 0 || counted && l.seen >= count
+		if atEnd || l.inHistory && l.seen >= historyOrders {
 			d.listing = nil
 			d.listedAt = d.client.now()
 			return l.orders, nil
 		}
 	}
-	return nil, fmt.Errorf("closed orders: read %d since %s, and there are more", l.seen, start)
+	return nil, fmt.Errorf("closed orders: read %d since %d, and there are more", l.seen, l.oldest/1000)
+}
+
+// nextPage reads the listing's next page of closed orders.
+func (d *driver) nextPage(ctx context.Context, l *listing, keep reserve) (closed closedOrders, f *failure) {
+	start := l.oldest/1000 - 1 // the exchange's start is exclusive
+	// The new markets of a shared key ask for the same pages of the history, and so read them only once.
+	if l.inHistory && d.client.shared() {
+		defer d.client.needing(flat)()
+		start = time.Unix(start, 0).Truncate(24 * time.Hour).Unix()
+	}
+	form := url.Values{
+		"start":     {strconv.FormatInt(max(start, 0), 10)},
+		"closetime": {l.by},
+		"ofs":       {strconv.FormatInt(l.seen, 10)},
+	}
+	if l.until != 0 && (!d.client.shared() || d.client.need != flat) { // else the pages serve every market
+		form.Set("end", strconv.FormatInt(l.until, 10))
+	}
+	f = d.client.private(ctx, keep, "ClosedOrders", form, &closed)
+	return closed, f
 }
 
 // HasOrder implements venue.OrderFinder. It reads the lists in the same order as search.

@@ -51,9 +51,18 @@ func (v *Venue) since(ctx context.Context, ms int64, need Need) ([]OrderReport, 
 }
 
 // OrdersSince implements venue.OrderLister.
-func (v *Venue) OrdersSince(ctx context.Context, ms int64) (all []venue.Listed, err error) {
+func (v *Venue) OrdersSince(ctx context.Context, ms int64) (_ []venue.Listed, err error) {
 	defer v.tap.List("OrdersSince", &err)()
-	reports, err := v.since(ctx, ms, Ordinary)
+	return v.listed(ctx, ms, Ordinary)
+}
+
+// OrdersWithHistory implements venue.HistoryLister.
+func (v *Venue) OrdersWithHistory(ctx context.Context, ms int64) ([]venue.Listed, error) {
+	return v.listed(ctx, ms, History)
+}
+
+func (v *Venue) listed(ctx context.Context, ms int64, need Need) (all []venue.Listed, _ error) {
+	reports, err := v.since(ctx, ms, need)
 	for _, r := range reports {
 		var s Sums
 		o := venue.Listed{ID: r.ID, MS: r.MS, State: venue.StateOf(r.State == Open, s.Keep(r.Executed.Exact()))}
