@@ -33,28 +33,50 @@ const (
 var missedCandleLengths = []time.Duration{time.Minute, 5 * time.Minute, 15 * time.Minute, time.Hour, 24 * time.Hour}
 
 // missedCandles returns paper.Config.Candles for an agent. It prefers the exchange that the agent would trade at.
-func missedCandles(c *config.Config, log logr.Logger) func(from, to time.Time) []paper.Candle {
+func missedCandles(c *config.Config, log logr.Logger) func(paper.Missed) []paper.Candle {
 	market := v1alpha1.Market(c.Venue.Symbol())
 	names := slices.Clone(c.Exchanges)
 	if own := string(c.Written.Venue); own != "" && c.Written.Venue != config.BinanceUS {
 		names = append([]string{own}, slices.DeleteFunc(names, func(name string) bool { return name == own })...)
 	}
-	return func(from, to time.Time) []paper.Candle {
+	return func(gap paper.Missed) []paper.Candle {
 		if len(names) == 0 {
 			return nil
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), missedCandlesTime)
 		defer cancel()
-		candles, err := firstServed(ctx, names, market, from, to)
+		candles, err := firstServed(ctx, names, market, gap.From, gap.To)
 		if err != nil && ctx.Err() == nil {
 			time.Sleep(missedCandlesPause)
-			candles, err = firstServed(ctx, names, market, from, to)
+			candles, err = firstServed(ctx, names, market, gap.From, gap.To)
 		}
 		if err != nil {
 			logging.Warn(log, "no exchange served the candles that the stop order on paper has missed: "+err.Error())
+			return nil
 		}
-		return candles
+		return withExactFall(ctx, candles, names, market, gap)
 	}
+}
+
+// withExactFall replaces the first long candles that reach the trigger with candles of a minute, if an exchange
+// still has those. They show how and when the price fell. Two are replaced, because the low of the very first
+// candle may be older than the stop order.
+func withExactFall(
+	ctx context.Context, candles []paper.Candle, names []string, market v1alpha1.Market, gap paper.Missed,
+) (exact []paper.Candle) {
+	left := 2
+	for _, c := range candles {
+		from := time.UnixMilli(max(c.FromMS, gap.From.UnixMilli()))
+		if left > 0 && c.Low <= gap.Trigger && c.ToMS-c.FromMS > time.Minute.Milliseconds() {
+			left--
+			if minutes, err := firstServed(ctx, names, market, from, time.UnixMilli(c.ToMS)); err == nil {
+				exact = append(exact, minutes...)
+				continue
+			}
+		}
+		exact = append(exact, c)
+	}
+	return exact
 }
 
 // firstServed returns the candles of the first exchange that serves them.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
@@ -30,6 +31,7 @@ func TestFactsBlockAPaperAgentAcrossRestarts(t *testing.T) {
 		t.Run(c.rule+" at "+c.price, func(t *testing.T) {
 			a := agenttest.New(t, "risk: {cooldownTicks: 5, rules: [{name: mine, "+c.rule+"}]}")
 			a.Edit = func(c *config.Config) { c.Ledger.SnapshotTicks = 3 }
+			a.UseMarket(paper.Config{}) // It sells without the sources.
 			a.Start()
 			a.Until("a buy", 10, a.Holding)
 			a.Price = agenttest.At(c.price)

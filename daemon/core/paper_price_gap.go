@@ -27,8 +27,8 @@ const (
 	UnwatchedOutage Unwatched = "outage"
 	// UnwatchedGap: no candles show whether the price reached the stop order during a gap.
 	UnwatchedGap Unwatched = "gap"
-	// UnwatchedJump: the price fell through the stop order's trigger and limit within one minute of a gap. A real
-	// order might have stayed unfilled.
+	// UnwatchedJump: the price fell through the stop order's trigger and limit within one candle of a gap. A real
+	// order may or may not have filled then.
 	UnwatchedJump Unwatched = "jump"
 )
 

@@ -29,6 +29,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/plain"
 )
@@ -356,7 +357,9 @@ func TestProposalReturnsItsRecordedOutcome(t *testing.T) {
 }
 
 func TestStatusShowsAQuarantine(t *testing.T) {
-	r := newRig(t)
+	a := agenttest.New(t, withInbox)
+	a.UseMarket(paper.Config{}) // It sells without the sources.
+	r := startRig(t, a)
 	r.decide("long", "buy", `"outcome":"ordered"`)
 	r.Price = agenttest.At("")
 	r.tick(10)

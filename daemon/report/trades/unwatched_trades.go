@@ -1,7 +1,9 @@
 package trades
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"time"
 
@@ -24,6 +26,26 @@ func (t *Trade) markUnwatched(why core.Unwatched) {
 	}
 }
 
+// noteUnwatched marks the open trade as soon as a tick shows that it is unwatched. So does an exit that waits
+// for a price, which the venue can't know of while its stop order is kept.
+func (r *Reader) noteUnwatched(tick Record) {
+	if r.open == nil || r.open.Unwatched || !bytes.Contains(tick.Body, []byte(`"gap":`)) {
+		return
+	}
+	var t struct {
+		Exit string
+		Obs  struct{ Account struct{ Gap core.PriceGap } }
+	}
+	if json.Unmarshal(tick.Body, &t) != nil { // The books don't depend on it.
+		return
+	}
+	gap := t.Obs.Account.Gap
+	if gap.NoBid && t.Exit != "" {
+		gap.Unwatched = core.UnwatchedOutage
+	}
+	r.open.markUnwatched(gap.Unwatched)
+}
+
 // unwatchedWarning returns the warning about the unwatched trades among rows, or "" if there is none.
 func unwatchedWarning(rows []Trade) string {
 	count := 0
@@ -39,11 +61,11 @@ func unwatchedWarning(rows []Trade) string {
 	case 0:
 		return ""
 	case 1:
-		return "the trade that began on " + began + " was unwatched for a time, so it may have ended " +
-			"otherwise with real money"
+		return "the trade that began on " + began + " was unwatched for a time, so its result may differ " +
+			"from that with real money"
 	}
-	return fmt.Sprintf("%d trades were unwatched for a time, so they may have ended otherwise with real money; "+
-		"the last of them began on %s", count, began)
+	return fmt.Sprintf("%d trades were unwatched for a time, so their results may differ from those with "+
+		"real money; the last of them began on %s", count, began)
 }
 
 // earlyFillMS returns when the exchange stop of an outcome has filled, if that was after the trade's entry, and

@@ -2,6 +2,7 @@ package paper
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -18,6 +19,8 @@ import (
 //     Nobody waits for that request. Until it ends, the stop order sees no new price, and can't be cancelled.
 //  3. The stop order then meets each candle. The price is taken to pass through every level from the open down to
 //     the low, and then up to the high. A fill has the time of its candle.
+//     But a real order may be left behind by a candle that passes its limit too. So that candle fills the order
+//     only if the price has returned to the limit since, which would have filled the real one as well.
 //  4. If the request fails and the prices are gone again, the next price repeats it.
 //  5. Wherever a real venue might have done something else, the trade is marked: see core.Unwatched.
 
@@ -33,6 +36,12 @@ const (
 type Candle struct {
 	FromMS, ToMS           int64
 	Open, High, Low, Close fixed.Value
+}
+
+// Missed is a gap, by Config.ClientNow, and the trigger of the stop order that has rested during it.
+type Missed struct {
+	From, To time.Time
+	Trigger  fixed.Value
 }
 
 // gap is the state of that rule. Its times are those of Config.Now, in Unix milliseconds.
@@ -102,8 +111,8 @@ func (v *Venue) SetPrice(bid, ask fixed.Value) {
 	if g.request == nil {
 		candles := v.config.Candles
 		offset := v.clockOffset(now)
-		since := time.UnixMilli(g.sinceMS + offset)
-		g.request = task.Async(func() []Candle { return candles(since, time.UnixMilli(now+offset)) })
+		missed := Missed{time.UnixMilli(g.sinceMS + offset), time.UnixMilli(now + offset), v.restingStop().Trigger}
+		g.request = task.Async(func() []Candle { return candles(missed) })
 	}
 }
 
@@ -119,7 +128,7 @@ func (v *Venue) noteGap(now int64) {
 	g.resumed = false
 	if v.hasMissedPrices(now) {
 		if g.sinceMS == 0 {
-			g.sinceMS = max(g.pricedMS, stop.comes)
+			g.sinceMS = max(g.pricedMS, stop.comes, 1)
 			g.bidBefore = cmp.Or(v.bid, g.bidBefore)
 		}
 		g.request = nil // An earlier request lacks the end of this gap.
@@ -182,13 +191,16 @@ func (v *Venue) takeCandles(now int64) {
 		g.mark(core.UnwatchedGap)
 		candles = nil
 	}
-	for _, c := range candles {
+	for i, c := range candles {
 		stop := v.restingStop()
 		if stop == nil {
 			break
 		}
 		before := stop.filled
-		v.meet(stop, c, stop.comes+offset)
+		v.meet(stop, c, stop.comes+offset, func() bool {
+			reaches := func(later Candle) bool { return later.High >= stop.Limit }
+			return max(c.Close, bid) >= stop.Limit || slices.ContainsFunc(candles[i+1:], reaches)
+		})
 		if stop.filled > before {
 			stop.soldMS = max(c.FromMS, since)
 			g.sold = true
@@ -197,8 +209,9 @@ func (v *Venue) takeCandles(now int64) {
 	v.move(bid, ask)
 }
 
-// meet applies a candle to a stop order that was placed at the Unix time placedMS.
-func (v *Venue) meet(stop *order, c Candle, placedMS int64) {
+// meet applies a candle to a stop order that was placed at the Unix time placedMS. recovers reports whether
+// the price has reached the order's limit after the candle's low.
+func (v *Venue) meet(stop *order, c Candle, placedMS int64, recovers func() bool) {
 	switch {
 	case c.ToMS <= placedMS:
 		return
@@ -211,13 +224,17 @@ func (v *Venue) meet(stop *order, c Candle, placedMS int64) {
 		c.Open = stop.Trigger + 1
 	}
 	v.move(c.Open, c.Open)
+	next := c.High
 	if !stop.triggered && c.Low <= stop.Trigger {
-		if c.Low < stop.Limit && c.ToMS-c.FromMS <= leastGapMS {
+		next = stop.Trigger
+		if c.Low < stop.Limit {
 			v.gap.mark(core.UnwatchedJump)
+			if !recovers() {
+				next = c.Low
+			}
 		}
-		v.move(stop.Trigger, stop.Trigger)
 	}
-	v.move(c.High, c.High)
+	v.move(next, next)
 }
 
 // near reports whether a price is within sameMarketBps of a bid.

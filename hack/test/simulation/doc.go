@@ -220,6 +220,14 @@
 //
 //	go test ./hack/test/simulation -v -run 'LastingFaults$|LiveTwin$' -seeds 0-1000 -timeout 1h
 //
+// # Gaps on paper
+//
+// In paper_gaps_test.go, the price slides or jumps while a Paper agent and its Live twin are asleep, off or offline,
+// for minutes or days. By the exchange's books, both must end with the same sale, at the same price and time. The
+// trade on paper must be marked as unwatched exactly if it met an outage, a jump within a candle, or no candles.
+//
+//	go test ./hack/test/simulation -v -run 'AfterAGap$|WhatAGapCosts' -seeds 0-500
+//
 // # Delays
 //
 // The swarm and the falls also run with a delay of 1 to 20 s, for the exchange's private or public

@@ -75,7 +75,8 @@ func exchangeStop(c *config.Config) string {
 		return "none, so nothing sells while taud is down; see risk.exchangeStop"
 	}
 	if c.Mode == config.ModePaper && !c.SimulatedPrices() {
-		return stopOrder(c) + "; on paper, the order is simulated, and meets the missed candles after a gap in the prices"
+		return stopOrder(c) +
+			"; on paper, the order is simulated, and meets the missed candles after a gap in the prices"
 	}
 	return stopOrder(c)
 }
