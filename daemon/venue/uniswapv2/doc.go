@@ -80,4 +80,7 @@
 // sale. The gas of an expired exit that was sent after the ledger had failed is booked only if the
 // node still has that block's state at the next start. After a restart during a buy, the position
 // can be unknown for about 32 s.
+//
+// The gas of a fallback exit that reverted is not booked if the node's response for its block exceeds
+// 4 MiB.
 package uniswapv2
