@@ -11,8 +11,8 @@ import (
 // Chain is a venue whose orders are transactions in blocks.
 type Chain interface {
 	// Follow lets the venue read the ledger, which it does only within its own methods. booked returns
-	// the earlier transactions. hasPosition reports whether the agent holds coins, so that its next order
-	// is a sale. The wallet can't show that, because anyone can send coins to it.
+	// the earlier transactions. hasPosition reports whether the agent holds coins or is buying them, so that
+	// its next order is a sale. The wallet can't show that, because anyone can send coins to it.
 	Follow(booked func() core.ChainState, hasPosition func() bool)
 	// Reorganized describes how the chain has undone or changed the last booked transaction. It returns
 	// "" if the transaction stands, or if the node can't tell.

@@ -17,7 +17,8 @@ import (
 // followChain lets a chain read the ledger's last transactions and its position.
 func (e *Executor) followChain() {
 	if chain, ok := e.Venue.(venue.Chain); ok {
-		chain.Follow(func() core.ChainState { return e.State.Chain }, func() bool { return e.State.Position.Qty > 0 })
+		// An open buy counts, because the tick that books it may sell at once, with the ticket that it read before.
+		chain.Follow(func() core.ChainState { return e.State.Chain }, func() bool { return e.State.Holds() })
 	}
 }
 
