@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -71,6 +72,16 @@ func (r rehearsal) start(line string) (await func(pattern string) []string, stop
 	}, stop
 }
 
+// freePort returns a port of the loopback address that nothing listens on.
+func freePort(t *testing.T) int {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	return listener.Addr().(*net.TCPAddr).Port
+}
+
 // TestRehearsalOfTheGuideLong runs the guide's commands against anvil, with blocks of one second.
 func TestRehearsalOfTheGuideLong(t *testing.T) {
 	tier.Long(t)
@@ -85,14 +96,8 @@ func TestRehearsalOfTheGuideLong(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 180*time.Second)
 	defer cancel()
 	r := rehearsal{t, dir, ctx}
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, port, _ := net.SplitHostPort(listener.Addr().String())
-	_ = listener.Close()
 
-	chainSays, _ := r.start("bin/localchain -block-time 1 -port " + port)
+	chainSays, _ := r.start("bin/localchain -block-time 1 -port " + strconv.Itoa(freePort(t)))
 	chainSays("The agent is bin/chain/agent.yaml")
 	r.run(commands[0], "quote: the allowance is 400,000")
 	r.run(commands[1], `(?s)ok +block time +a block takes 1.*ok +gas cost +a swap costs.*ok +burn .*the wallet is ready`)
