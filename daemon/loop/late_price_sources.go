@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -34,6 +35,23 @@ type lateSources struct {
 	// fresh has the prices so far that count for an exit, in ascending order. bid is the venue's, or 0.
 	fresh []fixed.Value
 	bid   fixed.Value
+	// found is what the reading would show if it ended now.
+	found core.Finding
+}
+
+func newLateSources(p *prices, progress oracle.Progress, atTick bool) *lateSources {
+	r := p.newReading()
+	r.MS = progress.MS
+	r.Quotes = progress.Quotes
+	r.Bid = cmp.Or(fixed.Value(p.venueBid.Load()), p.quotedBid(r))
+	return &lateSources{
+		prices:   p,
+		Progress: progress,
+		atTick:   atTick,
+		fresh:    p.params.Freshness.ExitPrices(r.Quotes, r.MS),
+		bid:      r.Bid,
+		found:    core.CheckReading(p.params, p.state, r),
+	}
 }
 
 // askSources returns a quote from every source. ms is the Unix time in milliseconds. atTick is true for
@@ -47,9 +65,7 @@ func (p *prices) askSources(ctx context.Context, ms int64, atTick bool) []guard.
 		return p.Check(ctx, ms)
 	}
 	wait := oracle.Wait{Continue: func(progress oracle.Progress) bool {
-		s := lateSources{prices: p, Progress: progress, atTick: atTick, bid: fixed.Value(p.venueBid.Load())}
-		s.fresh = p.params.Freshness.ExitPrices(progress.Quotes, progress.MS)
-		return s.worthWaiting()
+		return newLateSources(p, progress, atTick).worthWaiting()
 	}}
 	if p.checksStops() && p.state.Holds() {
 		wait.Repeat = p.Config.Tick.StopCheck
@@ -70,7 +86,6 @@ func (p *prices) firstReadingTime() time.Duration {
 func allowedTime(took time.Duration) time.Duration { return max(lateTime, took*3/2) }
 
 func (s *lateSources) worthWaiting() bool {
-	expected := s.anyLate(func(l oracle.LateSource) bool { return s.Elapsed < allowedTime(l.Took) })
 	switch {
 	case s.mostAgree():
 		return s.anyLate(s.deservesItsVote)
@@ -78,13 +93,18 @@ func (s *lateSources) worthWaiting() bool {
 		return true
 	case s.exitIsDue():
 		// A sell may have missed because a false source has set its limit.
-		return expected && (s.state.SellTried || s.oneSourceDecides())
+		return s.expectsASource() && (s.state.SellTried || s.oneSourceDecides())
 	}
-	return expected || s.atTick && (s.outageWouldSell() || s.strategyNeedsSource())
+	return s.expectsASource() || s.atTick && (s.outageWouldSell() || s.strategyNeedsSource())
 }
 
 func (s *lateSources) anyLate(f func(oracle.LateSource) bool) bool {
 	return slices.ContainsFunc(s.Late, f)
+}
+
+// expectsASource reports whether a late source still has time by rule 1.
+func (s *lateSources) expectsASource() bool {
+	return s.anyLate(func(l oracle.LateSource) bool { return s.Elapsed < allowedTime(l.Took) })
 }
 
 // mostAgree reports whether more than half of all sources agree, and the agent needs no further one.
@@ -104,27 +124,21 @@ func (s *lateSources) exitQuorum() guard.FreshnessResult {
 // deservesItsVote reports whether rule 2 still waits for a source.
 func (s *lateSources) deservesItsVote(l oracle.LateSource) bool {
 	switch {
-	case l.Failed:
+	case l.Failed, s.state.Holds() && l.Took > readingTime:
 		return s.Elapsed < failedSourceTime
 	case !s.state.Holds():
 		return true
-	case l.Took > readingTime:
-		return s.Elapsed < failedSourceTime
 	}
 	return s.Elapsed < min(allowedTime(l.Took), readingTime)
 }
 
 // hasPrice reports whether the reading could value the position as it is.
 func (s *lateSources) hasPrice() bool {
-	if !s.executor.HasBid() { // A simulated venue has no bid while two sources contradict each other.
-		return len(s.fresh) > 0 && (len(s.fresh) != 2 || s.exitQuorum().OK)
+	// A simulated venue has no bid while two sources contradict each other.
+	if !s.executor.HasBid() && len(s.fresh) == 2 && !s.exitQuorum().OK {
+		return false
 	}
-	venueQuoted := slices.ContainsFunc(s.Quotes, func(q guard.Quote) bool {
-		return q.Source == s.Config.Oracle.VenueSource && q.Err == ""
-	})
-	hasMarket := guard.Majority(s.params.Freshness, s.Quotes, s.MS) > 0
-	bidFollowsTheFill := s.params.Pool && s.state.Position.Qty == 0
-	return hasMarket || s.bid > 0 || venueQuoted || bidFollowsTheFill
+	return s.found.Mark > 0 || s.state.Position.Qty == 0 // An open buy needs its status, and no price.
 }
 
 // oneSourceDecides reports whether the only fresh source sets the price, and no bid can overrule it.
@@ -142,7 +156,10 @@ func (s *lateSources) exitIsDue() bool {
 // to outvote them.
 func (s *lateSources) stopIsReached() bool {
 	prices := s.fresh
-	if len(prices) == 0 && s.bid > 0 {
+	switch expected := s.expectsASource(); {
+	case expected && !s.found.Breach: // No exit would begin, so the next reading would drop that source too.
+		return false
+	case !expected && len(prices) == 0 && s.bid > 0:
 		prices = []fixed.Value{s.bid}
 	}
 	held := *s.state

@@ -38,7 +38,7 @@ func TestPriceAgeFollowsCacheHeadersAndNoClock(t *testing.T) {
 		{name: "a CDN that keeps a response for seconds", age: "2", want: 2 * time.Second},
 		{name: "a cache that writes its own Date", age: "600", want: 600 * time.Second},
 		{name: "a cache that lags behind", age: "600", moves: true, want: 600 * time.Second},
-		{name: "a cache with the old Date", age: "600", skew: -600 * time.Second, frozen: true, want: 600 * time.Second},
+		{name: "a cache with the old Date", age: "3600", skew: -hour, frozen: true, want: hour},
 		{name: "a cache without Age", frozen: true, want: 88 * time.Second},
 		{name: "a malformed Age", age: "-600"},
 		{name: "a huge Age", age: "99999999999999999999", want: (1<<32 - 1) * time.Second},

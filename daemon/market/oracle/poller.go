@@ -29,15 +29,15 @@ const (
 type Poller struct {
 	sources []Source
 	timeout time.Duration
-	ctx     context.Context //nolint:containedctx // it ends the requests that outlive their polls
-	cancel  context.CancelFunc
 
 	// mu guards the remaining fields.
 	mu sync.Mutex
 	// requests counts the requests so far, and so numbers them.
 	requests uint64
-	last     []lastRequest
-	current  *openPoll // nil between two polls
+	// cancels ends the open requests, by their numbers.
+	cancels map[uint64]context.CancelFunc
+	last    []lastRequest
+	current *openPoll // nil between two polls
 }
 
 // lastRequest is the newest request to a source that has ended.
@@ -86,16 +86,20 @@ type LateSource struct {
 	Took   time.Duration
 }
 
-// NewPoller returns a Poller whose requests last for at least timeout. It takes only the values of ctx. No
-// source may be [SteppedByTick].
-func NewPoller(ctx context.Context, sources []Source, timeout time.Duration) *Poller {
-	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+// NewPoller returns a Poller whose requests last for at least timeout. No source may be [SteppedByTick].
+func NewPoller(sources []Source, timeout time.Duration) *Poller {
 	last := slices.Repeat([]lastRequest{{took: firstResponse}}, len(sources))
-	return &Poller{sources: sources, timeout: timeout, ctx: ctx, cancel: cancel, last: last}
+	return &Poller{sources: sources, timeout: timeout, cancels: map[uint64]context.CancelFunc{}, last: last}
 }
 
 // Stop cancels the open requests. The Poller must not be used afterwards.
-func (p *Poller) Stop() { p.cancel() }
+func (p *Poller) Stop() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, cancel := range p.cancels {
+		cancel()
+	}
+}
 
 // Slowest returns the longest time that a source has taken for its last price.
 func (p *Poller) Slowest() (took time.Duration) {
@@ -116,9 +120,10 @@ func (p *Poller) Poll(ctx context.Context, nowMS int64, wait Wait) []Quote {
 	begun := time.Now()
 	timeout := p.timeout
 	if deadline, ok := ctx.Deadline(); ok {
-		timeout = max(timeout, time.Until(deadline))
+		// The requests must end after ctx, or the caller could not tell that its time has run out.
+		timeout = max(timeout, time.Until(deadline)+reviewPause)
 	}
-	open := p.begin(nowMS, timeout)
+	open := p.begin(ctx, nowMS, timeout)
 	review := time.NewTicker(reviewPause)
 	defer review.Stop()
 	var asked time.Duration
@@ -136,19 +141,19 @@ func (p *Poller) Poll(ctx context.Context, nowMS int64, wait Wait) []Quote {
 		}
 		if wait.Repeat > 0 && progress.Elapsed-asked >= wait.Repeat {
 			asked = progress.Elapsed
-			p.askAgain(nowMS+asked.Milliseconds(), timeout)
+			p.askAgain(ctx, nowMS+asked.Milliseconds(), timeout)
 		}
 	}
 }
 
-func (p *Poller) begin(nowMS int64, timeout time.Duration) *openPoll {
+func (p *Poller) begin(ctx context.Context, nowMS int64, timeout time.Duration) *openPoll {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	open := &openPoll{earlier: p.requests, responded: make([]bool, len(p.sources)), complete: make(chan struct{})}
 	open.first = make([]Quote, len(p.sources))
 	for i, source := range p.sources {
 		open.first[i] = Quote{Source: source.Name(), Err: string(remote.Deadline)}
-		p.ask(i, nowMS, timeout)
+		p.ask(ctx, i, nowMS, timeout)
 	}
 	open.latest = slices.Clone(open.first)
 	p.current = open
@@ -175,22 +180,23 @@ func (p *Poller) progress(elapsed time.Duration, askedMS int64) Progress {
 	return progress
 }
 
-func (p *Poller) askAgain(nowMS int64, timeout time.Duration) {
+func (p *Poller) askAgain(ctx context.Context, nowMS int64, timeout time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i, responded := range p.current.responded {
 		if responded {
-			p.ask(i, nowMS, timeout)
+			p.ask(ctx, i, nowMS, timeout)
 		}
 	}
 }
 
 // ask sends a request to source i in the background. The caller holds mu.
-func (p *Poller) ask(i int, nowMS int64, timeout time.Duration) {
+func (p *Poller) ask(ctx context.Context, i int, nowMS int64, timeout time.Duration) {
 	p.requests++
 	number := p.requests
-	task.Go(task.Supervisor(p.ctx), func() {
-		ctx, cancel := context.WithTimeout(p.ctx, timeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	p.cancels[number] = cancel
+	task.Go(task.Supervisor(ctx), func() {
 		defer cancel()
 		begun := time.Now()
 		q := poll(ctx, p.sources[i], 0, nowMS)
@@ -206,6 +212,7 @@ func (p *Poller) ask(i int, nowMS int64, timeout time.Duration) {
 func (p *Poller) receive(i int, q Quote, result lastRequest) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	delete(p.cancels, result.number)
 	if result.number < p.last[i].number {
 		return
 	}

@@ -21,7 +21,7 @@ func waitFor(d time.Duration, seen *Progress) Wait {
 
 func TestPollerTellsASlowSourceFromAHungOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := NewPoller(t.Context(), []Source{
+		p := NewPoller([]Source{
 			fake{name: "quick", quote: Quote{Price: 1}},
 			fake{name: "slow", delay: 3 * time.Second, quote: Quote{Price: 2}},
 			fake{name: "hung", delay: time.Hour},
@@ -32,7 +32,9 @@ func TestPollerTellsASlowSourceFromAHungOne(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		got := p.Poll(t.Context(), 0, waitFor(time.Second, &seen))
 		// The slow source's first price has arrived between the polls.
-		want := []Quote{{Source: "quick", Price: 1}, {Source: "slow", Err: "deadline"}, {Source: "hung", Err: "deadline"}}
+		want := []Quote{
+			{Source: "quick", Price: 1}, {Source: "slow", Err: "deadline"}, {Source: "hung", Err: "deadline"},
+		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("quotes (-want +got):\n%s", diff)
 		}
@@ -49,7 +51,7 @@ func TestPollerTakesAnEarlierRequestsPriceButNotItsFailure(t *testing.T) {
 		want     time.Duration
 	}{{Quote{Price: 2}, 2 * time.Second}, {Quote{Err: "status"}, 3 * time.Second}} {
 		synctest.Test(t, func(t *testing.T) {
-			p := NewPoller(t.Context(), []Source{fake{delay: 3 * time.Second, quote: c.response}}, 5*time.Second)
+			p := NewPoller([]Source{fake{delay: 3 * time.Second, quote: c.response}}, 5*time.Second)
 			defer p.Stop()
 			p.Poll(t.Context(), 0, waitFor(time.Second, new(Progress)))
 			begun := time.Now()
@@ -71,7 +73,7 @@ func (rising) Poll(_ context.Context, _ uint64, nowMS int64) Quote {
 func TestPollerReturnsRepeatedQuotesOnlyIfTheyEndTheWait(t *testing.T) {
 	for patience, want := range map[time.Duration]fixed.Value{3 * time.Second: 2001, time.Minute: 1} {
 		synctest.Test(t, func(t *testing.T) {
-			p := NewPoller(t.Context(), []Source{rising{}, fake{delay: 5 * time.Second}}, time.Minute)
+			p := NewPoller([]Source{rising{}, fake{delay: 5 * time.Second}}, time.Minute)
 			defer p.Stop()
 			wait := waitFor(patience, new(Progress))
 			wait.Repeat = 2 * time.Second

@@ -228,6 +228,13 @@
 //
 //	go test ./hack/test/simulation -v -run 'AfterAGap$|WhatAGapCosts' -seeds 0-500
 //
+// # Late sources
+//
+// A seed of late_sources_test.go draws a source that hangs, on any venue and at any phase of the ticks, and then a
+// stop, a flatten or a flat. Its sell order may come 3 s later than that of a twin whose source fails at once.
+//
+//	go test ./hack/test/simulation -v -run 'HungSourceDelaysNoExit$' -seeds 0-1000
+//
 // # Delays
 //
 // The swarm and the falls also run with a delay of 1 to 20 s, for the exchange's private or public

@@ -204,6 +204,7 @@ func TestSlowSourceCausesNoSale(t *testing.T) {
 		{"pool ppp stay none; stale@0" + settings + shortGrace, 8 * time.Second, true},
 		{"pool pp stay none;" + settings + shortGrace + "; risk.stopCheckInterval=2s", 5 * time.Second, false},
 		{"pool pp stay none; low@0=2000" + settings + "; oracle.minQuorum=1", 5 * time.Second, true},
+		{"pool p stay none; dip=500/40s" + settings, 5 * time.Second, true},
 		{"kraken ppp stay none;" + settings + quorumOf3 + noGrace, 2500 * time.Millisecond, false},
 		{"binance pp stay none;" + settings + shortGrace + daemonStop, 2500 * time.Millisecond, true},
 		{"paper pp stay none; low@0=2000" + settings, 2500 * time.Millisecond, true},
@@ -214,12 +215,14 @@ func TestSlowSourceCausesNoSale(t *testing.T) {
 	}
 }
 
-func TestSlowSourceOutvotesAQuickFalseOne(t *testing.T) {
+func TestSlowSourceKeepsItsVoteForAnExit(t *testing.T) {
 	const settings = "; tick.interval=1m" + stop3
 	for _, c := range []slowCase{
 		{"pool ppp drop none; stuck@0" + settings, 5 * time.Second, true},
 		{"pool ppp drop none; stuck@0" + settings, 5 * time.Second, false},
 		{"pool ppp stay flatten; high@0=2000" + settings, 5 * time.Second, false},
+		{"pool p crash none;" + settings, 3 * time.Second, false}, // The pool's bid is too low to count.
+		{"paper ppp stay flatten; high@0=2000" + settings, 2500 * time.Millisecond, false},
 		{"paper ppp drop none; stuck@0" + settings, 2500 * time.Millisecond, false},
 	} {
 		if v := c.run(t); !v.sold || v.soldAfter > 50*time.Second {
