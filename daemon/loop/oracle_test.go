@@ -63,7 +63,7 @@ func (f *feed) set(s feedState, nowMS int64) {
 // tick the test tells the servers the time and, by state, what to answer.
 func oracleAgent(t *testing.T, limits string) (r *agenttest.Agent, state *[3]feedState) {
 	r = agenttest.New(t)
-	r.UseMarket(paper.Config{})
+	r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 	state = &[3]feedState{}
 	var feeds [3]*feed
 	var sources strings.Builder
