@@ -80,8 +80,10 @@ func (e *Executor) checkEstimatedBuy(ctx context.Context, status venue.OrderStat
 func (e *Executor) estimateBuy(f core.Fill, a *core.Account) core.Fill {
 	buy := e.State.Open
 	withFee := fixed.BpsScale + e.Params.Costs.FeeBpsBuy
+	rate := e.Venue.(venue.FillReporter).TakerRate() //nolint:forcetypeassert // no other venue has estimates
 	if f.BaseFee > 0 || f.OtherFee > 0 {
 		withFee = fixed.BpsScale
+		rate = 0
 	}
 	// Core has sized the buy with these products, so they can't overflow.
 	lowestPrice := max(2*buy.Reference-buy.Limit, buy.Best, 1)
@@ -92,10 +94,13 @@ func (e *Executor) estimateBuy(f core.Fill, a *core.Account) core.Fill {
 	if paid < least || paid > most {
 		paid = most
 	}
-	// The price is the nearest to the reference that leaves a fee from 0 to the configured one.
-	highest, _ := paid.Div(f.Qty, fixed.Floor)
-	lowest, _ := fixed.MulDiv(highest, fixed.BpsScale, fixed.Value(withFee), fixed.Floor)
-	f.Price = min(max(buy.Reference, lowest), highest, buy.Limit)
+	// The price leaves the account's fee, and at most the configured one. It errs a little low, because a
+	// correction that lowers the entry price by any amount replaces the exchange stop.
+	perCoin, _ := paid.Div(f.Qty, fixed.Floor)
+	price, _ := perCoin.Div(fixed.One+max(rate, 0), fixed.Floor)
+	lowest, _ := fixed.MulDiv(perCoin, fixed.BpsScale, fixed.Value(withFee), fixed.Floor)
+	price = min(max(price, lowest), buy.Limit)
+	f.Price = max(price-price/100_000, min(buy.Best, perCoin))
 	worth, _ := f.Qty.Mul(f.Price, fixed.Ceil)
 	f.Fee = max(paid-worth, 0)
 	return f

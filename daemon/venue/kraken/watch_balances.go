@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue/spot"
 )
 
 // watchAge is the time between two readings of balances that are watched. With a query of the stop every
@@ -14,11 +15,22 @@ const watchAge = 3500 * time.Millisecond
 const (
 	// beforeList is the reserve for an urgent reading. It leaves calls for a list of closed orders and an exit.
 	beforeList = ordinary + 2
-	// whileWatching is the reserve for any other reading. It also leaves a call for moving the stop.
-	whileWatching = beforeMove + 1
+	// whileWatching is the reserve for any other reading. It leaves calls for an exit. Those readings let the
+	// counter fall slowly, so a move of the stop finds room later.
+	whileWatching = ordinary + 1
 )
 
-// RefreshBalances implements spot.BalanceRefresher.
+var _ spot.RationedDriver = (*driver)(nil)
+
+// EndedUrgently implements spot.RationedDriver.
+func (d *driver) EndedUrgently(ctx context.Context, ms int64) ([]spot.OrderReport, error) {
+	if d.client.shared() { // Another market may need an exit.
+		return d.Ended(ctx, ms)
+	}
+	return d.list(ctx, selection{by: byClose, since: ms}, afterCancel)
+}
+
+// RefreshBalances implements spot.RationedDriver.
 func (d *driver) RefreshBalances(ctx context.Context, urgent bool) {
 	age := watchAge
 	keep := whileWatching
@@ -26,7 +38,7 @@ func (d *driver) RefreshBalances(ctx context.Context, urgent bool) {
 		age = freshAge
 		keep = beforeList
 	}
-	// Without cached balances, Balances reads them anyway. Other markets on the key need its calls too.
+	// Without cached balances, Balances reads them anyway.
 	cached := d.within(d.accountAt, oldestBalances)
 	if !cached || d.within(d.accountAt, age) || d.checkRateLimit() != nil || !d.client.allows(1, keep) {
 		return

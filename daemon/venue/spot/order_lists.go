@@ -85,11 +85,18 @@ var plainRef = regexp.MustCompile(`^[A-Za-z0-9-]{1,24}$`)
 const staleness = 2 * time.Minute
 
 // TradesSince implements venue.SaleLister.
-func (v *Venue) TradesSince(ctx context.Context, c core.Covered) (trades []venue.Trade, _ error) {
+func (v *Venue) TradesSince(ctx context.Context, c core.Covered) ([]venue.Trade, error) {
+	return v.tradesSince(ctx, c, v.driver.Ended)
+}
+
+// tradesSince is TradesSince with ended in place of Driver.Ended.
+func (v *Venue) tradesSince(
+	ctx context.Context, c core.Covered, ended func(context.Context, int64) ([]OrderReport, error),
+) (trades []venue.Trade, _ error) {
 	if err := v.checkKey(ctx); err != nil {
 		return nil, err
 	}
-	reports, err := v.driver.Ended(ctx, c.MS-staleness.Milliseconds())
+	reports, err := ended(ctx, c.MS-staleness.Milliseconds())
 	if err != nil {
 		return nil, err
 	}

@@ -9,39 +9,53 @@ import (
 )
 
 // This file holds the rule for balances that are watched. A strict rate limit has no room for both those
-// readings and the usual queries of the stop. So while the balances show the stop's coins on hold, its status
-// is cached for heldStopAges times as long.
+// readings and the usual queries of the stop. So while the coins in the balances don't change, the stop's
+// status is cached for watchedStopAges times as long.
 
 const (
-	heldStopAges = 3
-	// holdAge is for how long balances with the stop's hold stand in for its status.
-	holdAge = 2 * time.Second
+	watchedStopAges = 3
+	// watchGap is the longest time between two readings of balances that count as watched.
+	watchGap = 2 * time.Second
 )
 
-// BalanceRefresher is a Driver that caches balances for longer than a second.
-type BalanceRefresher interface {
+// RationedDriver is a Driver whose rate limit makes it cache balances, and keep calls for an exit.
+type RationedDriver interface {
 	// RefreshBalances renews the cached balances as venue.BalanceWatcher describes. After a failure, the cache
 	// is as it was.
 	RefreshBalances(ctx context.Context, urgent bool)
+	// EndedUrgently is Ended with the priority of venue.BalanceWatcher's UrgentTradesSince.
+	EndedUrgently(ctx context.Context, ms int64) ([]OrderReport, error)
 }
 
 // WatchBalances implements venue.BalanceWatcher.
 func (v *Venue) WatchBalances(ctx context.Context, urgent bool) core.Account {
-	if d, caches := v.driver.(BalanceRefresher); caches && v.checkKey(ctx) == nil {
+	if d, caches := v.driver.(RationedDriver); caches && v.checkKey(ctx) == nil {
 		d.RefreshBalances(ctx, urgent)
 	}
 	a := v.Account(ctx)
-	v.stop.heldAt = time.Time{}
-	if lot := v.driver.Market().Lot; a.Err == "" && v.balances.Held >= max(lot.RoundDown(v.stop.locked), 1) {
-		v.stop.heldAt = v.now()
+	if stop := &v.stop; a.Err == "" && stop.id != "" {
+		changed := v.balances.Base != stop.watched.Base || v.balances.Held != stop.watched.Held
+		if changed && !stop.watchedAt.IsZero() { // The stop may have filled, or lost its hold.
+			stop.restingAt = time.Time{}
+		}
+		stop.watched = v.balances
+		stop.watchedAt = v.now()
 	}
 	return a
 }
 
+// UrgentTradesSince implements venue.BalanceWatcher.
+func (v *Venue) UrgentTradesSince(ctx context.Context, c core.Covered) ([]venue.Trade, error) {
+	if d, rationed := v.driver.(RationedDriver); rationed {
+		return v.tradesSince(ctx, c, d.EndedUrgently)
+	}
+	return v.TradesSince(ctx, c)
+}
+
 // stopStatusAge returns for how long the status of the resting stop is cached.
 func (v *Venue) stopStatusAge() time.Duration {
-	if venue.Within(v.now(), v.stop.heldAt, holdAge) {
-		return heldStopAges * v.timing.StopAge
+	if venue.Within(v.now(), v.stop.watchedAt, watchGap) {
+		return watchedStopAges * v.timing.StopAge
 	}
 	return v.timing.StopAge
 }

@@ -22,8 +22,12 @@ func TestSaleInTheAppIsBooked(t *testing.T) {
 	for _, trial := range []string{
 		"kraken KCS sag none foreign; appsale=restart/2s/100/4s",
 		"kraken KCS sag none foreign; appsale=resting/29s/100/4s",
+		"kraken KCS sag none foreign; appsale=fresh/7s/100/4s", // The start has used up the rate limit.
 		"kraken KCS sag flatten foreign; appsale=resting/13s/100/4s",
 		"kraken KCS sag none foreign; appsale=resting/13s/100/9s nocost=20s",
+		"kraken KCS sag none foreign; appsale=resting/13s/100/14s lag=8s",
+		"kraken KCS sag none foreign; appsale=resting/90s/100/4s unheld",
+		"kraken KCS sag none foreign; appsale=resting/13s/100/150s nocost=1h",
 		"binance BCS sag flat foreign; appsale=crash/7s/92/4s",
 		"binance BCS sag none foreign; appsale=resting/13s/100/2s",
 	} {

@@ -125,8 +125,8 @@
 // position, also while the daemon is down or offline. The balance sometimes reads too low for a
 // minute. By the exchange's books, a position that the available balance covers must have its stop
 // within a minute, and a flatten or a fall must sell it. Any other position must be announced, and
-// shown as unguarded. No sale is booked without a shortfall, and no write-off gives room back. The
-// test counts the runs that sell coins of the owner's, by the documented case that explains each.
+// shown as unguarded. No sale is booked without a shortfall or a pause, and no write-off gives room back.
+// The test counts the runs that sell coins of the owner's, by the documented case that explains each.
 //
 //	go test ./hack/test/simulation -v -run OwnerWho -seeds 0-150
 //
@@ -196,11 +196,12 @@
 //  5. Nothing is sold without a cause in the price, the manifest or a command.
 //  6. A dip at the venue alone is never sold below the floor, except after a flatten. A Paper agent
 //     sells near the true price.
-//  7. A buy with which a delay begins gets its exchange stop.
+//  7. A buy with which a delay begins, or whose status or cost is late, gets its exchange stop.
 //  8. No order of a pod can arrive after its Lease has expired.
 //  9. No coin of the owner is sold.
 //  10. While statuses are late, a cancelled stop is replaced by a sell or a new stop within 15 s.
 //  11. Once the late statuses have arrived, the ledger passes the audit, and has every fill.
+//  12. A sale in the app after a cancel of the stop is booked to the cent, and the agent pauses.
 //
 // The minute begins when the venue works again. It is 90 s after a lost request, a crash or a step
 // of the clock, and 70 s longer if a price is false. A stop that is checked less often than every
@@ -250,9 +251,18 @@
 //
 // The swarm also runs with what users meet on ordinary days. The exchange is up to 40 bps dearer than the
 // other sources, and responds in 50 to 800 ms, with spikes of 2 to 5 s. The owner has coins in the account.
-// Kraken's statuses are up to a minute old. Its balances may be as old, and may hide a stop's hold.
+// Kraken's statuses are up to a minute old. Its balances may be as old, and may hide a stop's hold. An account
+// without other coins has dust, and either exchange may show a fill's cost as 0 for up to 50 s.
 //
 //	go test ./hack/test/simulation -v -run 'SwarmOnOrdinaryDays$' -seeds 0-1000 -timeout 1h
+//
+// # Sales in the app
+//
+// In swarm_app_sale_test.go, an owner with coins of their own cancels the stop, and sells about the position
+// up to 200 s later. The daemon restarts, crashes or is down before, between or after those two acts. An exit
+// may follow at once, and the price falls below the stop at least 4 s later. These trials have no other fault.
+//
+//	go test ./hack/test/simulation -v -run 'SwarmWithSalesInTheApp$' -seeds 0-1000 -timeout 1h
 //
 // # Broken dependencies
 //

@@ -95,6 +95,9 @@ func TestLateBuyGetsItsStopAndItsTrueCost(t *testing.T) {
 				}
 				w.stepFor(150 * s)
 				w.expectTrueTrade(t, -c.spent)
+				if orders := w.exchange.books().orders; c.spent == 0 && c.then == "" && len(orders) != 2 {
+					t.Errorf("want a buy and one stop, got %+v", orders)
+				}
 				w.trial.faults = nil // The swarm's own check knows of no other spending.
 			})
 		})
