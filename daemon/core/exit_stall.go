@@ -12,6 +12,7 @@ func (s *State) waits(p *Params, o *Observation) bool {
 	switch {
 	case o.Reconciling != "" && (s.Open == nil || s.Protected()): // An unresolved order would count.
 	case venueDown && s.Stop() != nil: // This holds even if the stop's cancel has an unknown status.
+	case o.Account.Gap.NoBid && s.Exit != "": // The paper venue can't sell without a price.
 	case s.TooSmallToExit(): // Only the exchange stop can sell the position.
 	case o.BalanceUnsettled && (s.Gone(&o.Account) > 0 || o.Account.Assumed):
 		// The venue has yet to list a manual sale, or to free a cancelled stop's coins.

@@ -100,7 +100,10 @@ func TestPaperSellsAtNeitherOfTwoPricesThatDisagree(t *testing.T) {
 		t.Fatalf("want the position kept beyond the grace, got the exit %q", exit)
 	}
 	a.Lease.Command.Flatten = true
-	a.Tick(2)
+	a.Tick(20)
+	if got := a.Anomalies(0); len(got) > 0 {
+		t.Errorf("want no anomaly while the sale waits for a price, got %v", got)
+	}
 	frozen = false
 	a.Tick(1)
 	a.Crash()

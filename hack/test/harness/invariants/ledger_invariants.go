@@ -71,6 +71,7 @@ func Check(t testing.TB, dir string) (found Found) {
 			since = nil
 		case k.Obs.Reconciling != "": // after a crash, no sell is submitted until the fallback exit's status is known
 			reconciling++
+		case k.Obs.Account.Gap.NoBid && k.Exit != "": // the paper venue can't sell without a price
 		default:
 			pending++
 		}
