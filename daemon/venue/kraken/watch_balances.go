@@ -12,13 +12,9 @@ import (
 // 24 s, that is just less than the rate at which the call counter falls.
 const watchAge = 3500 * time.Millisecond
 
-const (
-	// beforeList is the reserve for an urgent reading. It leaves calls for a list of closed orders and an exit.
-	beforeList = ordinary + 2
-	// whileWatching is the reserve for any other reading. It leaves calls for an exit. Those readings let the
-	// counter fall slowly, so a move of the stop finds room later.
-	whileWatching = ordinary + 1
-)
+// whileWatching is the reserve for those readings. It leaves calls for an urgent reading and an exit. They let
+// the counter fall slowly, so a move of the stop finds room later.
+const whileWatching = ordinary + 1
 
 var _ spot.RationedDriver = (*driver)(nil)
 
@@ -36,7 +32,7 @@ func (d *driver) RefreshBalances(ctx context.Context, urgent bool) {
 	keep := whileWatching
 	if urgent {
 		age = freshAge
-		keep = beforeList
+		keep = ordinary
 	}
 	// Without cached balances, Balances reads them anyway.
 	cached := d.within(d.accountAt, oldestBalances)

@@ -260,7 +260,7 @@
 //
 // In swarm_app_sale_test.go, an owner with coins of their own cancels the stop, and sells about the position
 // up to 200 s later. The daemon restarts, crashes or is down before, between or after those two acts. An exit
-// may follow at once, and the price falls below the stop at least 4 s later. These trials have no other fault.
+// may follow a second later, and the price falls below the stop after at least 4 s. There is no other fault.
 //
 //	go test ./hack/test/simulation -v -run 'SwarmWithSalesInTheApp$' -seeds 0-1000 -timeout 1h
 //

@@ -132,8 +132,9 @@ func (s *swarmWorld) sellInApp(tr *trade, f swarmFault) {
 	s.publish()
 	s.playPhase(phase.after, delay)
 
+	s.stepFor(time.Second) // Balances are cached for that long, even before an order.
 	requested := s.requestExit(s.trial.exit)
-	s.stepFor(duration(args[3]))
+	s.stepFor(duration(args[3]) - time.Second)
 	s.logf("THE PRICE FALLS BELOW THE STOP")
 	s.price = fixed.Value(math.Round(moves[s.trial.move](tr.levels, time.Hour)*100)) * cent
 	for range 40 {
