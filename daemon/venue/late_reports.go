@@ -2,6 +2,7 @@ package venue
 
 import (
 	"context"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -23,6 +24,8 @@ type BalanceWatcher interface {
 	// WatchBalances returns what Account does, from a reading that is as recent as the rate limit can sustain.
 	// With urgent, it is at most a second old if the rate limit then still has room for an exit.
 	WatchBalances(ctx context.Context, urgent bool) core.Account
+	// WatchPause returns the time to leave between two such calls that are not urgent.
+	WatchPause() time.Duration
 	// UrgentTradesSince is SaleLister.TradesSince for a caller that expects a sale which ends the position. It
 	// may use the calls that the rate limit keeps for an exit, except one for the status of a cancel.
 	UrgentTradesSince(ctx context.Context, c core.Covered) ([]Trade, error)

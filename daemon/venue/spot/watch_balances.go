@@ -44,6 +44,15 @@ func (v *Venue) WatchBalances(ctx context.Context, urgent bool) core.Account {
 	return a
 }
 
+// WatchPause implements venue.BalanceWatcher. A RationedDriver spaces its own requests. Any other reads at each
+// call, and the markets of an account share its rate limit, so they must all fit after a cancel of every stop.
+func (v *Venue) WatchPause() time.Duration {
+	if _, rationed := v.driver.(RationedDriver); rationed {
+		return 250 * time.Millisecond
+	}
+	return 2 * time.Second
+}
+
 // UrgentTradesSince implements venue.BalanceWatcher.
 func (v *Venue) UrgentTradesSince(ctx context.Context, c core.Covered) ([]venue.Trade, error) {
 	if d, rationed := v.driver.(RationedDriver); rationed {

@@ -29,7 +29,7 @@ func TestSaleInTheAppIsBooked(t *testing.T) {
 		"kraken KCS sag none foreign; appsale=resting/90s/100/4s unheld",
 		"kraken KCS sag none foreign; appsale=resting/13s/100/150s nocost=1h",
 		"binance BCS sag flat foreign; appsale=crash/7s/92/4s",
-		"binance BCS sag none foreign; appsale=resting/13s/100/2s",
+		"binance BCS sag none foreign; appsale=resting/13s/100/3s",
 	} {
 		expectBookedAppSale(t, withInitFile(trial))
 	}
