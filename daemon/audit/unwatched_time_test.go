@@ -3,6 +3,7 @@ package audit_test
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -215,7 +216,8 @@ func TestTimeBetweenTheDailyTicksOfAnOlderReleaseIsUnknown(t *testing.T) {
 	passDay(a)
 	a.Stop()
 	startAfter(a, time.Hour)
-	expectUnwatched(t, replaced(a.Records(), `"rules":25`, `"rules":24`), minutes{60, 60, 1440})
+	expectUnwatched(t, replaced(a.Records(), fmt.Sprintf(`"rules":%d`, core.LogicVersion), `"rules":24`),
+		minutes{60, 60, 1440})
 }
 
 func TestSimulatedPricesLastUntilTheNextTick(t *testing.T) {

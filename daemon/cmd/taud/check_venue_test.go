@@ -158,9 +158,9 @@ func TestGoingLiveWithAPreflightAtEachStepLong(t *testing.T) {
 	server := httptest.NewServer(exchange)
 	t.Cleanup(server.Close)
 	live := fmt.Sprintf(krakenVenue, server.URL) + "economics: {capital: '200'}\n"
-	n.write(live)
+	n.write(live, "economics: {feeBpsBuy: 30, feeBpsSell: 30}")
 	n.check(exitWrong, "failed fee", "feeBpsBuy: 80")
-	n.write(live, "economics: {feeBpsBuy: 80, feeBpsSell: 80}")
+	n.write(live)
 	n.check(exitGood, "ok permissions", "ok test order", "covers the capital of 200")
 	if orders := exchange.Orders(); len(orders) > 0 {
 		t.Fatalf("expected no order, found %+v", orders)

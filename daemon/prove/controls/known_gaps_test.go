@@ -39,6 +39,7 @@ func gaps() []gap {
 			"Observation.TransientFault", "Params.SingleTry",
 			"PartTooSmall", "RestTooSmall", "StopNotReplaceable", "PartNeedsGas", "TooManyParts",
 		}},
+		{"only for the strategy: the range of the position's prices", []string{"Observation.Range"}},
 		{"not proven: a gap in the prices on paper", []string{"Observation.Account.Gap"}},
 		{"not proven: an optional exchange stop", []string{"Params.StopOptional"}},
 		{"not proven: the command for a partial exit", []string{"Reduce"}},
