@@ -18,9 +18,9 @@ import (
 // vote wherever that vote matters. The two look alike until the request ends, so requests outlive their
 // readings, and each source is judged by its last one: see oracle.Poller.
 //
-//  1. A source has lateTime, or half as long again as its last price took.
-//  2. If most sources agree, the rest can't change the price. They get no more than about readingTime, and
-//     next to nothing if their last request failed.
+//  1. A source has lateTime, or half as long again as its last price took. If its last request failed,
+//     and another source works, it has only failedSourceTime.
+//  2. If most sources agree, the rest can't change the price. They get no more than about readingTime.
 //  3. A tick waits to its deadline for a source without which it would sell for stale prices, or could
 //     not ask the strategy. It keeps watching the other sources meanwhile.
 //  4. An exit that is due ends any wait after lateTime, unless it needs a slow source for its price.
@@ -89,7 +89,7 @@ func (s *lateSources) worthWaiting() bool {
 	switch {
 	case s.mostAgree():
 		return s.anyLate(s.deservesItsVote)
-	case s.Elapsed < lateTime, !s.state.Holds(), !s.hasPrice():
+	case s.Elapsed < s.leastTime(), !s.state.Holds(), !s.hasPrice():
 		return true
 	case s.exitIsDue():
 		// A sell may have missed because a false source has set its limit.
@@ -102,9 +102,22 @@ func (s *lateSources) anyLate(f func(oracle.LateSource) bool) bool {
 	return slices.ContainsFunc(s.Late, f)
 }
 
+// leastTime returns how long even an exit waits for the late sources.
+func (s *lateSources) leastTime() time.Duration {
+	if len(s.fresh) > 0 && !s.anyMayRespond() {
+		return failedSourceTime
+	}
+	return lateTime
+}
+
+// anyMayRespond reports whether the last request to a late source has given a price.
+func (s *lateSources) anyMayRespond() bool {
+	return s.anyLate(func(l oracle.LateSource) bool { return !l.Failed })
+}
+
 // expectsASource reports whether a late source still has time by rule 1.
 func (s *lateSources) expectsASource() bool {
-	return s.anyLate(func(l oracle.LateSource) bool { return s.Elapsed < allowedTime(l.Took) })
+	return s.anyLate(func(l oracle.LateSource) bool { return !l.Failed && s.Elapsed < allowedTime(l.Took) })
 }
 
 // mostAgree reports whether more than half of all sources agree, and the agent needs no further one.
@@ -182,8 +195,7 @@ func (s *lateSources) outageWouldSell() bool {
 func (s *lateSources) strategyNeedsSource() bool {
 	samplesPrices := s.Strategy != nil && s.Inbox == nil && s.Candles == nil
 	checkIsDue := s.checksStops() && s.Elapsed >= s.Config.Tick.StopCheck
-	mayRespond := s.anyLate(func(l oracle.LateSource) bool { return !l.Failed })
-	return samplesPrices && !s.exitQuorum().OK && mayRespond && !checkIsDue
+	return samplesPrices && !s.exitQuorum().OK && s.anyMayRespond() && !checkIsDue
 }
 
 // exitRequested reports whether a command, the trading hours or a pushed flat will sell at the next tick.
