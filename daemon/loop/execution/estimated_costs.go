@@ -12,8 +12,9 @@ import (
 
 // This file holds the rule for a buy whose status is late, and for the correction of any estimated cost.
 //
-//   - The buy counts as filled once the account's coins have grown by exactly its quantity. No further fill is
-//     then possible, so its stop can follow. A partial fill waits for the status.
+//   - The buy counts as filled once the account's coins have grown by exactly its quantity, or by that
+//     less the account's fee, which an exchange may take in coins. No further fill is then possible, so its stop
+//     can follow. A partial fill waits for the status.
 //   - That holds until venue.ListsLag after the buy's expiry. Later coins may be the owner's.
 //   - The cash that has left gives the cost. Other markets spend that cash too, so a cost that the order can't
 //     have had is replaced by the highest that its limit allows.
@@ -48,21 +49,35 @@ func (e *Executor) noteCash(a *core.Account) {
 // checkLateBuy returns the status of the open order, given the venue's.
 func (e *Executor) checkLateBuy(ctx context.Context, status venue.OrderStatus) venue.OrderStatus {
 	buy := e.State.Open
-	_, corrects := e.Venue.(venue.FillReporter)
+	v, corrects := e.Venue.(venue.FillReporter)
 	late := buy.Side == core.Buy && status.Result == core.Pending && len(status.Fills) == 0 && buy.Booked.Qty == 0
 	if !corrects || !late || -e.inFlightFor(buy) > venue.ListsLag || e.State.Covered.MS == 0 {
 		return status
 	}
 	a := e.Venue.Account(ctx)
-	grown := a.Total() - e.State.Covered.Surplus
-	if a.Err != "" || max(grown-buy.Qty, buy.Qty-grown) >= max(a.BaseUnit, 1) { // The balance may be rounded.
+	fill, whole := wholeFill(buy.Qty, a.Total()-e.State.Covered.Surplus, a.BaseUnit, v.TakerRate())
+	if a.Err != "" || !whole {
 		return status
 	}
 	return venue.OrderStatus{
-		Result: core.Filled, Fills: []core.Fill{e.estimateBuy(core.Fill{Qty: buy.Qty}, &a)},
+		Result: core.Filled, Fills: []core.Fill{e.estimateBuy(fill, &a)},
 		Inferred: true, Estimated: true,
 		Reason: "its status is late, and the balances show its coins; its cost is estimated",
 	}
+}
+
+// wholeFill returns the fill, without its cost, of a buy of qty after which the balance has grown by grown. It
+// reports whether the whole buy explains that. The balance is rounded to unit, and feeRate is a fraction.
+func wholeFill(qty, grown, unit, feeRate fixed.Value) (_ core.Fill, whole bool) {
+	unit = max(unit, 1)
+	lack := qty - grown
+	if max(lack, -lack) < unit {
+		return core.Fill{Qty: qty}, true
+	}
+	fee, err := qty.Mul(feeRate, fixed.Ceil)
+	rounding := unit + fee/100 // The exchange rounds the fee of each trade.
+	whole = err == nil && 0 < lack && lack < qty && max(lack-fee, fee-lack) <= rounding
+	return core.Fill{Qty: qty, BaseFee: lack}, whole
 }
 
 // checkEstimatedBuy returns the status of the open order. If the venue has had to guess the cost of a buy, the
