@@ -16,6 +16,9 @@ import (
 //     that cancel, and within SaleWindowMS of the last such cancel.
 //   - The balance has fallen by at least nine tenths of the position.
 //
+// If the owner has few coins, an early part of the sale leaves a shortfall, which reconcile_manual_sale.go books.
+// That part still counts towards the sum, and only the rest of the sale is booked here.
+//
 // The sells are booked at their own prices. No list tells whose coins the owner meant, so the agent also
 // pauses. One command record does both, and a crash can't leave one without the other.
 
@@ -30,6 +33,8 @@ type StopCancel struct {
 	LastMS int64 `json:"last_ms"`
 	// Surplus is the highest balance beyond the position since just before the cancel, in base units.
 	Surplus fixed.Value `json:"spare,omitzero"`
+	// Booked is how much of the sells since MS has been booked for a shortfall, in base units.
+	Booked fixed.Value `json:"booked,omitzero"`
 }
 
 // Counts reports whether a sell that ended at the venue's Unix time ms may be the position's.
@@ -56,9 +61,12 @@ func (s *State) noteSurplus(a *Account) {
 	}
 }
 
-// AboutThePosition reports whether qty is the position's quantity, give or take a tenth.
+// HeldAtCancel returns the position's quantity, with what has been booked of a sale after a cancel.
+func (s *State) HeldAtCancel() fixed.Value { return s.Position.Qty + s.Position.Cancel.Booked }
+
+// AboutThePosition reports whether qty is HeldAtCancel, give or take a tenth.
 func (s *State) AboutThePosition(qty fixed.Value) bool {
-	held := s.Position.Qty
+	held := s.HeldAtCancel()
 	return max(qty-held, held-qty) <= held/10
 }
 
@@ -66,11 +74,9 @@ func (s *State) AboutThePosition(qty fixed.Value) bool {
 // returns nil if a fill is invalid. sales must not be empty, and are oldest first.
 func (p *Params) SaleAfterCancel(s *State, id string, sales []Sale) *Adoption {
 	all := sales[len(sales)-1]
-	if len(sales) > 1 {
-		var fills []Fill
-		for _, sale := range sales {
-			fills = append(fills, sale.Fill)
-		}
+	if fills := s.Position.Cancel.unbooked(sales); len(fills) == 1 {
+		all.Fill = fills[0]
+	} else {
 		all.Fill = mergeFills(Sell, fills)
 	}
 	a := p.SaleAdoption(s, id, all, min(all.Qty, s.Position.Qty))
@@ -80,11 +86,38 @@ func (p *Params) SaleAfterCancel(s *State, id string, sales []Sale) *Adoption {
 	return a
 }
 
+// unbooked returns the fills of the sales without the quantity c.Booked. A shortfall has booked the coins that
+// were sold after the owner's.
+func (c StopCancel) unbooked(sales []Sale) (fills []Fill) {
+	var sum fixed.Value
+	for _, sale := range sales {
+		sum += sale.Qty
+	}
+	booked := c.Booked
+	owners := min(c.Surplus, max(sum-booked, 0))
+	for _, sale := range sales {
+		first := min(sale.Qty, owners)
+		skipped := min(sale.Qty-first, booked)
+		owners -= first
+		booked -= skipped
+		if skipped < sale.Qty {
+			fills = append(fills, sale.part(sale.Qty-skipped))
+		}
+	}
+	return fills
+}
+
 // noteAdoptedSale keeps a booked manual sale from counting again, and pauses after one that this file's rule
 // has found.
 func (s *State) noteAdoptedSale(a *Adoption) {
-	if c := &s.Position.Cancel; c.MS != 0 {
-		c.MS = max(c.MS, a.ManualSale.MS+1, a.ManualSale.EndMS+1)
+	ended := max(a.ManualSale.MS, a.ManualSale.EndMS)
+	switch c := &s.Position.Cancel; {
+	case c.MS == 0:
+	case c.Counts(ended) && !a.AfterCancel:
+		c.Booked += a.Qty
+	default:
+		c.MS = max(c.MS, ended+1)
+		c.Booked = 0
 	}
 	if !a.AfterCancel {
 		return

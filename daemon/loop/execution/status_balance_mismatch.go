@@ -18,7 +18,8 @@ import (
 //     status would leave those coins unguarded, and buy a second position.
 //   - A sell that seems to have sold nothing stays open while its coins have left. Believing the status
 //     would sell the owner's coins in their place. An exchange stop is disputed only if the bid has
-//     reached its trigger, because the owner may also have cancelled it to sell manually.
+//     reached its trigger, because the owner may also have cancelled it to sell manually. That dispute
+//     ends as soon as the venue lists such a sale.
 
 // buyPatience is how long after its expiry a buy's status may contradict the balances. The owner may
 // have bought or deposited those coins, so the status counts in the end.
@@ -66,6 +67,9 @@ func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus)
 	const why = "the balances show a sale that its status lacks"
 	switch {
 	case e.disputed.id != sell.ID || e.Clock.Boot()-e.disputed.since > sellPatience:
+		return status
+	case status.External && e.listsSaleSince(ctx, status.MS, sell.Qty-sell.Qty/50):
+		e.disputed = disputedOrder{}
 		return status
 	case sell.Trigger > 0 || vanished: // Pending would confirm that the exchange has it
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: why}

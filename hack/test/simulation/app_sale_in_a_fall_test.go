@@ -1,0 +1,75 @@
+package simulation
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// cancelAndSell cancels the stop in the app, and at once sells qty, rounded down to the lot.
+func (s *swarmWorld) cancelAndSell(t *testing.T, qty fixed.Value) {
+	t.Helper()
+	s.exchange.cancelStops()
+	if !s.exchange.(app).sellManually(qty-qty%(fixed.One/10_000), inCents(scale(s.price, -100))) {
+		t.Fatalf("want a sale of %s in the app, got a rejection", qty)
+	}
+	s.publish()
+}
+
+// expectPauseAfterSale checks that the agent has booked the owner's sale, and has sold no other coins.
+func (s *swarmWorld) expectPauseAfterSale(t *testing.T) {
+	t.Helper()
+	s.expectTrueBooks(t)
+	paused := must(replayed(s.ledgerDir())).Latch.ManualSale
+	if coins := s.exchange.books().coins; coins < 0 || !paused || s.stopIsOpen() {
+		t.Errorf("want a pause, no stop and all the owner's coins, got a pause: %t, a stop: %t, and a change of %s",
+			paused, s.stopIsOpen(), coins)
+	}
+}
+
+// The stop's coins have left the account at a price below its trigger, so the cancel looks like a hidden fill.
+func TestSaleInTheAppJustBeforeAFallIsBooked(t *testing.T) {
+	for _, venue := range []string{"kraken KCS", "binance BCS"} {
+		for _, c := range []struct {
+			rests   time.Duration
+			fallBps int64
+		}{{20 * time.Second, 550}, {47 * time.Second, 1200}} {
+			t.Run(fmt.Sprint(venue, c), func(t *testing.T) {
+				trial := must(parseTrial(withInitFile(venue + " stay none foreign;")))
+				playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
+					w.timeUntil(w.stopIsOpen)
+					w.stepFor(c.rests)
+					w.cancelAndSell(t, w.exchange.books().coins)
+					w.price = scale(w.price, -c.fallBps) / cent * cent
+					w.stepFor(20 * time.Second)
+					w.expectPauseAfterSale(t)
+				})
+			})
+		}
+	}
+}
+
+// The first part takes more than the owner's coins, so its shortfall is booked before the next part is sold.
+func TestSaleInPartsSparesTheFewCoinsOfTheOwner(t *testing.T) {
+	for _, venue := range []string{"kraken KCS", "binance BCS"} {
+		for _, parts := range []fixed.Value{2, 3} {
+			t.Run(fmt.Sprint(venue, " ", int(parts)), func(t *testing.T) {
+				playTrial(t, must(parseTrial(withInitFile(venue+" stay none;"))), traceOutput(), func(w *swarmWorld) {
+					const owners = fixed.One / 20
+					w.exchange.(app).transfer(w.giveOwner(owners), owners)
+					w.timeUntil(w.stopIsOpen)
+					part := w.exchange.books().coins / parts
+					for range parts {
+						w.price = scale(w.price, -50) / cent * cent
+						w.stepFor(40 * time.Second)
+						w.cancelAndSell(t, part)
+					}
+					w.stepFor(40 * time.Second)
+					w.expectPauseAfterSale(t)
+				})
+			})
+		}
+	}
+}
