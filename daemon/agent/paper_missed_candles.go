@@ -32,13 +32,20 @@ const (
 // missedCandleLengths are served by every exchange.
 var missedCandleLengths = []time.Duration{time.Minute, 5 * time.Minute, 15 * time.Minute, time.Hour, 24 * time.Hour}
 
-// missedCandles returns paper.Config.Candles for an agent. It prefers the exchange that the agent would trade at.
-func missedCandles(c *config.Config, log logr.Logger) func(paper.Missed) []paper.Candle {
-	market := v1alpha1.Market(c.Venue.Symbol())
+// MissedCandleExchanges returns the exchanges that are asked for the candles, in order. The one that the agent
+// would trade at comes first.
+func MissedCandleExchanges(c *config.Config) []string {
 	names := slices.Clone(c.Exchanges)
 	if own := string(c.Written.Venue); own != "" && c.Written.Venue != config.BinanceUS {
 		names = append([]string{own}, slices.DeleteFunc(names, func(name string) bool { return name == own })...)
 	}
+	return names
+}
+
+// missedCandles returns paper.Config.Candles for an agent.
+func missedCandles(c *config.Config, log logr.Logger) func(paper.Missed) []paper.Candle {
+	market := v1alpha1.Market(c.Venue.Symbol())
+	names := MissedCandleExchanges(c)
 	return func(gap paper.Missed) []paper.Candle {
 		if len(names) == 0 {
 			return nil

@@ -340,8 +340,8 @@ func TestPaperBuyThatARestartCutShortKeepsItsFills(t *testing.T) {
 
 func TestOutageIsReportedWithWhatThisAgentWillDo(t *testing.T) {
 	for risk, want := range map[string]string{
-		"risk: {exchangeStop: false}": "the agent keeps the position while no source has a price, " +
-			"and sells it after 5 minutes with too few sources",
+		"risk: {exchangeStop: false}": "the agent sells the position after 5 minutes with too few sources, " +
+			"if paper trading has a price then",
 		"risk: {exchangeStop: true}": "the agent keeps the position meanwhile, because it has a simulated stop " +
 			"order, which is checked against the missed prices afterwards",
 	} {

@@ -39,6 +39,8 @@ func outagePlan(b *core.Boot, s *core.State, account *core.Account) string {
 	switch outlasts := s.OutlastsOutage(p); {
 	case onPaper && s.Exit != "":
 		return "the agent sells the position once it has a price, because paper trading can't sell without one"
+	case s.Exit != "":
+		return "the agent keeps trying to sell the position"
 	case onPaper && outlasts:
 		return kept + "it has a simulated stop order, which is checked against the missed prices afterwards"
 	case outlasts:
@@ -50,8 +52,7 @@ func outagePlan(b *core.Boot, s *core.State, account *core.Account) string {
 	case account.Gap.NoBid:
 		return kept + "paper trading can't sell without a price"
 	case onPaper:
-		return "the agent keeps the position while no source has a price, and sells it after " + grace +
-			" with too few sources"
+		return "the agent sells the position after " + grace + " with too few sources, if paper trading has a price then"
 	case account.TakesNoSell():
 		return kept + "the exchange can't take a sell; it sells if the outage lasts " + grace + " longer than that"
 	}

@@ -21,8 +21,9 @@ func TestOutagePlanPromisesOnlyASaleThatCanHappen(t *testing.T) {
 		{"live", 25_000, "", core.Account{}, "sells the position once the outage has lasted 25 seconds"},
 		{"live", 25_000, "", core.Account{Err: "down", Bid: 1}, "once the outage has lasted 25 seconds"},
 		{"live", 25_000, "", core.Account{Err: "down"}, "keeps the position meanwhile, because the exchange can't"},
+		{"live", 25_000, reason.Flatten, core.Account{Err: "down"}, "keeps trying to sell"},
 		{"paper", 25_000, "", noBid, "keeps the position meanwhile, because paper trading can't sell"},
-		{"paper", 25_000, "", core.Account{}, "sells it after 25 seconds with too few sources"},
+		{"paper", 25_000, "", core.Account{}, "after 25 seconds with too few sources, if paper trading has a price"},
 		{"paper", 25_000, reason.Flatten, noBid, "sells the position once it has a price"},
 		{"paper", 0, "", core.Account{}, "filled when paper trading has a price"},
 	} {

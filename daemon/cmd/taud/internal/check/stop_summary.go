@@ -74,11 +74,14 @@ func exchangeStop(c *config.Config) string {
 	if c.Params.StopStepBps == 0 {
 		return "none, so nothing sells while taud is down; see risk.exchangeStop"
 	}
-	if c.Mode == config.ModePaper && !c.SimulatedPrices() {
-		return stopOrder(c) +
-			"; on paper, the order is simulated, and meets the missed candles after a gap in the prices"
+	const simulated = "; on paper, the order is simulated, and "
+	switch {
+	case c.Mode != config.ModePaper || c.SimulatedPrices():
+		return stopOrder(c)
+	case len(agent.MissedCandleExchanges(c)) == 0:
+		return stopOrder(c) + simulated + "misses the prices of a gap, because no exchange is named for candles"
 	}
-	return stopOrder(c)
+	return stopOrder(c) + simulated + "meets the missed candles after a gap in the prices"
 }
 
 // stopOrder describes the exchange stop of an agent that places one.
@@ -155,7 +158,8 @@ func outageRule(c *config.Config) string {
 	proviso := "; that time begins again whenever the venue can take no sell"
 	if onPaper {
 		sold = "a position is sold after " + grace + " with too few sources"
-		proviso = "; while no source has a price, paper trading can't sell, and keeps the position"
+		proviso = "; while no source has a price, or the only two disagree, paper trading can't sell, " +
+			"and keeps the position"
 	}
 	const thinMarket = "; in a thin market, that order can trigger late, so you can lose more than your limits"
 	switch {

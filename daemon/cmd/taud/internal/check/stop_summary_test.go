@@ -40,7 +40,7 @@ func TestOutageRuleWarnsOfThinMarkets(t *testing.T) {
 }
 
 func TestOutageRulePromisesNoSaleOnPaperWithoutAPrice(t *testing.T) {
-	const kept = "while no source has a price, paper trading can't sell, and keeps the position"
+	const kept = "while no source has a price, or the only two disagree, paper trading can't sell"
 	for edit, want := range map[string]string{
 		"mode: Paper": kept,
 		"mode: Paper\nrisk: {exchangeStop: false}": "sold after 5 minutes with too few sources; " + kept,
@@ -64,6 +64,22 @@ func TestExchangeStopIsNotPromisedIfItMayNotExist(t *testing.T) {
 		"risk: {stopLossBps: null, exchangeStop: null}": "otherwise the agent buys without one",
 	} {
 		if got := exchangeStop(configtest.New(t, config.Machine{}, binance, edit)); !strings.Contains(got, want) {
+			t.Errorf("%s: expected %q, found %q", edit, want, got)
+		}
+	}
+}
+
+func TestMissedCandlesArePromisedOnlyIfAnExchangeServesThem(t *testing.T) {
+	const ownSource = `
+market: ETH/USD
+oracle: {sources: [{name: own, http: {url: "https://a.example", price: $.p}}]}
+economics: {tradeQuantity: "1"}
+risk: {exchangeStop: true}`
+	for edit, want := range map[string]string{
+		"": "misses the prices of a gap",
+		"venue: {kraken: {secretRef: {name: k}}}": "meets the missed candles",
+	} {
+		if got := exchangeStop(configtest.New(t, config.Machine{}, ownSource, edit)); !strings.Contains(got, want) {
 			t.Errorf("%s: expected %q, found %q", edit, want, got)
 		}
 	}
