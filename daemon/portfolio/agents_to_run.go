@@ -27,9 +27,6 @@ import (
 //  7. An agent with spec.suspend only guards its position. Without one it does not start, but the other
 //     agents of the file do.
 
-// errSuspended is the Fault of rule 7.
-var errSuspended = errors.New("spec.suspend is true, so the agent buys nothing; to trade, remove it and restart")
-
 // plan is the agents of a process.
 type plan struct {
 	members []*agent.Member
@@ -84,7 +81,7 @@ func newPlan(path string, m config.Machine) *plan {
 func (p *plan) holdSuspended() {
 	for _, m := range p.members {
 		if m.Fault == nil && m.Config.Suspended {
-			m.Fault = errSuspended
+			m.Fault = config.ErrSuspended
 		}
 	}
 	idle := func(m *agent.Member) bool { return m.Config.Suspended && !m.MayHold() }

@@ -61,7 +61,7 @@ func Run(ctx context.Context, m config.Machine, o agent.Options) error {
 	p.logSums(o.Manifest, m, log)
 	for _, c := range p.configs {
 		if c.Suspended {
-			log.Info(errSuspended.Error(), "agent", c.Name)
+			log.Info(config.ErrSuspended.Error(), "agent", c.Name)
 		}
 	}
 	if p.missing != nil {

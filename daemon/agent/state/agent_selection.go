@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -140,6 +141,22 @@ func (s *Selector) selected(listed, all []*Agent) []*Agent {
 func (s *Selector) removed(agent *Agent, file string) bool {
 	_, ids, invalid := manifest.Locate(file, s.Machine)
 	return invalid == nil && !slices.Contains(ids, agent.Identity) && agent.Holding() == ""
+}
+
+// Suspended reports whether taud run does not start the agent, because it has spec.suspend and holds nothing.
+func (s *Selector) Suspended(agent *Agent) bool {
+	if InPod() || agent.Running() {
+		return false
+	}
+	file, err := manifest.ReadPortfolio(cmp.Or(agent.Daemon.Manifest, s.File), s.Machine)
+	if err == nil {
+		file, err = file.Select(agent.Path())
+	}
+	if err != nil {
+		return false
+	}
+	td, err := file.Agents[0].Unvalidated()
+	return err == nil && td.Spec.Suspend && agent.Holding() == ""
 }
 
 // NamesPortfolio reports whether the command is for the portfolio of a file on this host.

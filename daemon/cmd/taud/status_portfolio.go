@@ -25,7 +25,7 @@ import (
 )
 
 // summarize asks the agents' daemons for their status. It also returns a cli.CheckError if one is
-// neither ready nor idle: see state.Selector.Idle.
+// neither ready nor idle: see state.Selector.Idle. A suspended agent is no failure while another one runs.
 func summarize(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (_ report.Summary, notReady error) {
 	statuses := make([]report.Status, len(agents))
 	var asked task.Group
@@ -34,8 +34,10 @@ func summarize(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent) (_
 	}
 	asked.Wait()
 	idle := state.Among(a.Idle(agents))
+	anyRuns := slices.ContainsFunc(agents, (*state.Agent).Running)
+	excused := func(each *state.Agent) bool { return idle(each) || anyRuns && a.Suspended(each) }
 	for i := range statuses {
-		if s := &statuses[i]; s.Failure() != "" && !idle(agents[i]) {
+		if s := &statuses[i]; s.Failure() != "" && !excused(agents[i]) {
 			notReady = cli.CheckError{Err: errors.Join(notReady, fmt.Errorf("%s: %s", s.Name, s.Failure()))}
 		}
 	}
@@ -72,6 +74,9 @@ func showPortfolio(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) e
 	p.Linef("%d markets, %s%s", len(agents), agents[0].Mode, pricesNote(simulated))
 	err := summary.Print(out)
 	for i, row := range summary.Agents {
+		if row.State == status.StateStopped && notReady == nil { // Otherwise the error has this line.
+			p.Linef("%s: %s", row.Name, row.Problem)
+		}
 		if row.Status.Ready() {
 			for _, note := range notesOn(a, agents[i], &row.Status, row.Problem) {
 				p.Linef("%s: %s", row.Name, note)
@@ -132,6 +137,8 @@ func statusOf(ctx context.Context, a *cli.AgentFlags, of *state.Agent) report.St
 	switch {
 	case err == nil:
 		return s
+	case errors.Is(err, cli.ErrNotRunning) && a.Suspended(of): //nolint:contextcheck // it reads only local files
+		none.NotReady = status.NotReady{Code: status.Stopped, Detail: err.Error() + ". " + suspendedNote}
 	case errors.Is(err, cli.ErrNotRunning):
 		//nolint:contextcheck // it reads only local files
 		none.NotReady = status.NotReady{Code: status.Stopped, Detail: err.Error() + ". " + lastRun(of)}

@@ -108,3 +108,25 @@ func TestStatusJSONHasOneShape(t *testing.T) {
 		}
 	}
 }
+
+func TestSuspendedAgentIsNotToldToStartWithTaudRun(t *testing.T) {
+	t.Chdir(t.TempDir())
+	text := strings.Replace(pushedMarkets, "market: ETH/USD", "market: ETH/USD, suspend: true", 1)
+	put(t, ".", "agent.yaml", fmt.Sprintf(text, "http://localhost"))
+	if _, stdout, stderr := runCLI(t, "status", "--agent", "eth"); !strings.Contains(stdout+stderr, suspendedNote) {
+		t.Errorf("want %q, got %q", suspendedNote, stdout+stderr)
+	}
+	_, stop := standIn(t, "agent.yaml", "btc/paper-BTC-USD")
+	defer stop()
+	flags := &cli.AgentFlags{Selector: state.Selector{File: "agent.yaml"}}
+	agents, err := flags.Agents()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, notReady := summarize(t.Context(), flags, agents); strings.Contains(fmt.Sprint(notReady), "eth") {
+		t.Errorf("want no failure of eth while btc runs, got %v", notReady)
+	}
+	if _, err := linkTo(flags, *agents[1]); !strings.Contains(fmt.Sprint(err), suspendedNote) {
+		t.Errorf("want the model to be told %q, got %v", suspendedNote, err)
+	}
+}

@@ -20,6 +20,7 @@ const (
 	PoolBelowMarket    Code = "PoolBelowMarket"
 	PoolAboveMarket    Code = "PoolAboveMarket"
 	EditHeld           Code = "EditHeld"
+	SuspendedOnHost    Code = "SuspendedOnHost"
 	StrategyDown       Code = "StrategyDown"
 	SecretUnusable     Code = "SecretUnusable"
 	NoCandles          Code = "NoCandles"
@@ -269,6 +270,13 @@ var problems = map[Code]Row{
 		Consequence: Consequence{Clause: "the agent only guards its position"},
 		Cause:       "your edit of its manifest can't be applied",
 		Remedy:      "correct the manifest, and restart the daemon",
+		Ends:        ByUser,
+		Explains:    []Code{reason.ReduceOnly},
+	},
+	SuspendedOnHost: {
+		Consequence: Consequence{Clause: "the agent only guards its position"},
+		Cause:       "spec.suspend is true",
+		Remedy:      "to trade again, remove spec.suspend from the manifest, and restart the daemon",
 		Ends:        ByUser,
 		Explains:    []Code{reason.ReduceOnly},
 	},
