@@ -33,6 +33,9 @@ func TestSaleInTheAppIsBooked(t *testing.T) {
 	} {
 		expectBookedAppSale(t, withInitFile(trial))
 	}
+	// After the crash, the search for a fallback exit leaves no room for the list.
+	expectBookedAppSale(t, "kraken awt sag flatten foreign; appsale=down/2s/99/4s; risk.stopLossBps=1000; "+
+		"tick.interval=15s")
 }
 
 // Kraken's rate limit decides how often the balance is read, so each second since the cancel is a case of its own.
