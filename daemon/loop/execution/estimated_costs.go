@@ -151,7 +151,9 @@ func (e *Executor) CorrectCost(ctx context.Context) (corrected bool, _ error) {
 	fill, known := v.ReportedFill(ctx, venue.Order{ID: order.ID, Action: order.Action, Booked: order.Booked})
 	c.tries++
 	c.askAt = e.Clock.Boot() + costPause
-	if !known {
+	// The balances have contradicted any other quantity, and a mismatch sells the position. So such a status
+	// counts only once it has outlasted the quick tries.
+	if !known || fill.Qty != order.Booked.Qty && c.tries < quickCostTries {
 		if c.tries >= quickCostTries {
 			c.askAt = e.Clock.Boot() + slowCostPause
 		}

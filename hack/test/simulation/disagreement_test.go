@@ -238,6 +238,8 @@ func TestWrongStatusSellsNoneOfTheOwnersCoins(t *testing.T) {
 		"an old copy's stop is not found": "15s stop: buy wait=5s copy=running rise rise fall=700 wrong=notfound " +
 			"restore wait=20s wrong=none buy wait=80s resume",
 		"a filled buy seems unfilled": "15s stop: wrong=unfilled buy wait=40s",
+		"a buy that the balances have shown still seems unfilled": "1h stop: buy key=funded sell key=own wait=80s " +
+			"wrong=unfilled buy wait=40s wrong=none wait=80s buy",
 	})
 }
 
