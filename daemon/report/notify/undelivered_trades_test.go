@@ -273,7 +273,10 @@ func TestNewRunOfTheSameProcessSendsEachTradeOnce(t *testing.T) {
 		a.stop()
 		owner.refuseOnly(nothing)
 		a.start(shared)
-		owner.expect(t, "eth:bought eth:sold")
+		// A message that the receiver has refused lets the other one go first, so either order is right.
+		if got := owner.takeTrades(t); len(got) != 2 || got[0].Event == got[1].Event {
+			t.Errorf("expected the buy and the sale once each, found %+v", got)
+		}
 		a.restart()
 		owner.expect(t, "")
 		a.stop()
