@@ -121,7 +121,7 @@ func TestHeapStaysFlatLong(t *testing.T) {
 	const (
 		all   = 36_000
 		parts = 5
-		most  = 30 << 20
+		most  = 34 << 20 // The agent needs 13 MiB, and the compression of a segment 17 MiB more.
 	)
 	var early uint64
 	for part := range parts {
@@ -132,7 +132,7 @@ func TestHeapStaysFlatLong(t *testing.T) {
 		t.Logf("after %5d ticks: heap %.1f MiB, %d objects",
 			(part+1)*all/parts, float64(m.HeapAlloc)/(1<<20), m.HeapObjects)
 		if m.HeapAlloc > most { // also while a segment is packed
-			t.Fatalf("expected a heap of at most 30 MiB, found %d bytes", m.HeapAlloc)
+			t.Fatalf("expected a heap of at most 34 MiB, found %d bytes", m.HeapAlloc)
 		}
 		switch {
 		case part == parts/2: // by then the paper venue forgets as many orders as it learns
