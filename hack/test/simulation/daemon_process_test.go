@@ -400,6 +400,9 @@ func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id s
 	}
 	var out core.Outcome
 	check(json.Unmarshal(body, &out))
+	if out.Estimated && out.Side == core.Buy {
+		w.losses.entryError = estimateError
+	}
 	if out.Result == core.Rejected {
 		w.allowSale(orderRejected, w.interval+reactionTime)
 	}

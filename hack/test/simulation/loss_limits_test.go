@@ -95,7 +95,12 @@ type lossEvidence struct {
 	filledAt time.Duration
 	// positionLimit is that of the last buy.
 	positionLimit fixed.Value
+	// entryError is the share by which the trade's entry price may be too low, because it is an estimate.
+	entryError float64
 }
+
+// estimateError is how much the daemon lowers the estimated price of a late buy, with room for rounding.
+const estimateError = 1.1e-5
 
 func float(v fixed.Value) float64 { return float64(v) / float64(fixed.One) }
 
@@ -109,6 +114,7 @@ func notesTerms(w *world, s *submission) error {
 	if w.losses.Held() > 0 {
 		w.losses.Abandon(w.losses.filledAt)
 	}
+	w.losses.entryError = 0
 	w.losses.positionLimit = p.Risk.MaxPositionQty
 	w.losses.Begin(losstest.Terms{
 		PerDay: float(p.Budget.PerDay), Total: float(p.Budget.Total),
@@ -125,7 +131,7 @@ func keepsItsAmounts(w *world, b books) error {
 	for i, o := range b.orders {
 		if i == len(l.seen) {
 			l.seen = append(l.seen, order{})
-			if o.stop && o.limit > 0 && float(o.limit) < l.Floor()-1e-6 {
+			if o.stop && o.limit > 0 && float(o.limit) < l.Floor()*(1-l.entryError)-1e-6 {
 				return expect(false, "expected a stop's limit of at least %f, found %s", l.Floor(), o.limit)
 			}
 		}
