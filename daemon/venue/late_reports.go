@@ -19,14 +19,28 @@ type FillReporter interface {
 	TakerRate() fixed.Value
 }
 
+// Urgency says how much of the rate limit a request of a BalanceWatcher may use.
+type Urgency int
+
+const (
+	// Routine uses what the rate limit can sustain.
+	Routine Urgency = iota
+	// Urgent leaves the calls that an exit needs.
+	Urgent
+	// LastChance may use the last call, unless other markets share the limit. It is for a request before a sell.
+	// That sell needs no call, but its status may then be late.
+	LastChance
+)
+
 // BalanceWatcher is a venue whose balances can be followed more closely than Account's cache allows.
 type BalanceWatcher interface {
 	// WatchBalances returns what Account does, from a reading that is as recent as the rate limit can sustain.
-	// With urgent, it is at most a second old if the rate limit then still has room for an exit.
-	WatchBalances(ctx context.Context, urgent bool) core.Account
-	// WatchPause returns the time to leave between two such calls that are not urgent.
+	// Unless u is Routine, it is at most a second old if the rate limit has room.
+	WatchBalances(ctx context.Context, u Urgency) core.Account
+	// WatchPause returns the time to leave between two such calls that are Routine.
 	WatchPause() time.Duration
 	// UrgentTradesSince is SaleLister.TradesSince for a caller that expects a sale which ends the position. It
-	// may use the calls that the rate limit keeps for an exit, except one for the status of a cancel.
-	UrgentTradesSince(ctx context.Context, c core.Covered) ([]Trade, error)
+	// may use the calls that the rate limit keeps for an exit, except one for the status of a cancel. With
+	// LastChance, it may use that one too.
+	UrgentTradesSince(ctx context.Context, c core.Covered, u Urgency) ([]Trade, error)
 }

@@ -43,7 +43,11 @@ func (e *Executor) awaitsSale() bool {
 // BookSales books the owner's sales of the position, given a tick's balances. An error means that a record
 // could not be written.
 func (e *Executor) BookSales(ctx context.Context, a *core.Account) error {
-	if _, err := e.checkSaleAfterCancel(ctx, a, e.State.Open == nil); err != nil { // The tick itself may sell.
+	u := venue.Routine
+	if e.State.Open == nil { // The tick itself may sell.
+		u = e.urgency(e.State.Selling(e.Params))
+	}
+	if _, err := e.checkSaleAfterCancel(ctx, a, u); err != nil {
 		return err
 	}
 	return e.bookShortfall(ctx, a)

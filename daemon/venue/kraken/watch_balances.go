@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/spot"
 )
 
@@ -19,24 +20,32 @@ const whileWatching = ordinary + 1
 var _ spot.RationedDriver = (*driver)(nil)
 
 // EndedUrgently implements spot.RationedDriver.
-func (d *driver) EndedUrgently(ctx context.Context, ms int64) ([]spot.OrderReport, error) {
+func (d *driver) EndedUrgently(ctx context.Context, ms int64, u venue.Urgency) ([]spot.OrderReport, error) {
 	if d.client.shared() { // Another market may need an exit.
 		return d.Ended(ctx, ms)
 	}
-	return d.list(ctx, selection{by: byClose, since: ms}, afterCancel)
+	keep := afterCancel
+	if u == venue.LastChance {
+		keep = afterOrder
+	}
+	return d.list(ctx, selection{by: byClose, since: ms}, keep)
 }
 
 // RefreshBalances implements spot.RationedDriver.
-func (d *driver) RefreshBalances(ctx context.Context, urgent bool) {
+func (d *driver) RefreshBalances(ctx context.Context, u venue.Urgency) {
 	age := watchAge
 	keep := whileWatching
-	if urgent {
+	if u != venue.Routine {
 		age = freshAge
 		keep = ordinary
 	}
-	// Without cached balances, Balances reads them anyway.
-	cached := d.within(d.accountAt, oldestBalances)
-	if !cached || d.within(d.accountAt, age) || d.checkRateLimit() != nil || !d.client.allows(1, keep) {
+	// Without cached balances, Balances reads them anyway, but never with the last calls.
+	refreshes := d.within(d.accountAt, oldestBalances)
+	if u == venue.LastChance && !d.client.shared() && !d.client.allows(1, ordinary) {
+		keep = afterOrder
+		refreshes = d.account.Lot != core.Lot{} // The rest of the account has been read before.
+	}
+	if !refreshes || d.within(d.accountAt, age) || d.checkRateLimit() != nil || !d.client.allows(1, keep) {
 		return
 	}
 	asked := d.client.now()

@@ -22,15 +22,15 @@ const (
 type RationedDriver interface {
 	// RefreshBalances renews the cached balances as venue.BalanceWatcher describes. After a failure, the cache
 	// is as it was.
-	RefreshBalances(ctx context.Context, urgent bool)
+	RefreshBalances(ctx context.Context, u venue.Urgency)
 	// EndedUrgently is Ended with the priority of venue.BalanceWatcher's UrgentTradesSince.
-	EndedUrgently(ctx context.Context, ms int64) ([]OrderReport, error)
+	EndedUrgently(ctx context.Context, ms int64, u venue.Urgency) ([]OrderReport, error)
 }
 
 // WatchBalances implements venue.BalanceWatcher.
-func (v *Venue) WatchBalances(ctx context.Context, urgent bool) core.Account {
+func (v *Venue) WatchBalances(ctx context.Context, u venue.Urgency) core.Account {
 	if d, caches := v.driver.(RationedDriver); caches && v.checkKey(ctx) == nil {
-		d.RefreshBalances(ctx, urgent)
+		d.RefreshBalances(ctx, u)
 	}
 	a := v.Account(ctx)
 	if stop := &v.stop; a.Err == "" && stop.id != "" {
@@ -54,9 +54,11 @@ func (v *Venue) WatchPause() time.Duration {
 }
 
 // UrgentTradesSince implements venue.BalanceWatcher.
-func (v *Venue) UrgentTradesSince(ctx context.Context, c core.Covered) ([]venue.Trade, error) {
+func (v *Venue) UrgentTradesSince(ctx context.Context, c core.Covered, u venue.Urgency) ([]venue.Trade, error) {
 	if d, rationed := v.driver.(RationedDriver); rationed {
-		return v.tradesSince(ctx, c, d.EndedUrgently)
+		return v.tradesSince(ctx, c, func(ctx context.Context, ms int64) ([]OrderReport, error) {
+			return d.EndedUrgently(ctx, ms, u)
+		})
 	}
 	return v.TradesSince(ctx, c)
 }

@@ -38,6 +38,17 @@ func TestSaleInTheAppIsBooked(t *testing.T) {
 		"tick.interval=15s")
 }
 
+func TestExitAtTheRateLimitSparesTheOwnersCoins(t *testing.T) {
+	for _, trial := range []string{
+		// The cancel of the new stop leaves one call, and the list has to wait.
+		"kraken SC sag flatten foreign; appsale=recancel/29s/100/9s; risk.stopLossBps=3000; tick.interval=15s",
+		// A tick learns of the cancel, and would sell at once.
+		"kraken aaw sag flatten second foreign; appsale=fresh/7s/100/4s; risk.stopLossBps=100; tick.interval=100ms",
+	} {
+		expectBookedAppSale(t, trial)
+	}
+}
+
 // Kraken's rate limit decides how often the balance is read, so each second since the cancel is a case of its own.
 func TestSaleInTheAppIsFoundWithinFourSecondsLong(t *testing.T) {
 	tier.Long(t)
@@ -47,6 +58,25 @@ func TestSaleInTheAppIsFoundWithinFourSecondsLong(t *testing.T) {
 			expectBookedAppSale(t, withInitFile(trial)+"; tick.interval="+interval)
 		}
 	}
+}
+
+// The owner turns coins into cash without an order in the list, and an exit follows at the rate limit.
+func TestExitWaitsOnlyBrieflyForTheList(t *testing.T) {
+	trial := must(parseTrial(withInitFile("kraken KCS stay none foreign;")))
+	playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
+		w.timeUntil(w.stopIsOpen)
+		w.exchange.cancelStops()
+		w.stepFor(30 * time.Second)
+		qty := w.exchange.books().coins
+		w.exchange.(app).transfer(w.giveOwner(-qty), -qty)
+		w.exchange.(app).transfer("ZUSD", 100*fixed.One)
+		w.stepFor(time.Second)
+		w.requestExit("flatten")
+		w.timeUntil(func() bool { return !w.stopIsOpen() })
+		if took := w.timeUntil(func() bool { return !w.holds() }); took > 8*time.Second {
+			t.Errorf("want the position sold within 8s of the stop's cancel, got %v", took)
+		}
+	})
 }
 
 func TestWatchAfterACancelDelaysNoExit(t *testing.T) {
