@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -17,6 +18,10 @@ import (
 
 // longestSourceDelay is how much one failed source may delay an exit.
 const longestSourceDelay = 3 * time.Second
+
+// longestRequest is the default of tick.deadline on a chain. A sale for stale prices waits that much longer,
+// because only the end of the request shows that the source was not just slow.
+const longestRequest = 30 * time.Second
 
 const (
 	shortHungSeeds = 8
@@ -141,16 +146,20 @@ func compareHungRuns(t *testing.T, from, to uint64) {
 		got, gotAfter := h.run(t)
 		want, wantAfter := h.twin().run(t)
 		delay := gotAfter - max(wantAfter, 0)
-		if want.sold {
+		allowed := longestSourceDelay
+		switch {
+		case want.exitCause == reason.StalePrices:
+			allowed += longestRequest
+		case want.sold:
 			compared++
 			longest = max(longest, delay)
 		}
 		switch found := got.failure(); {
 		case found != nil:
 			t.Errorf("seed %d: %s, in %s", seed, found, h.trial)
-		case want.sold && (!got.sold || delay > longestSourceDelay):
+		case want.sold && (!got.sold || delay > allowed):
 			t.Errorf("seed %d: want a sell within %v of the twin's after %v, got one after %v (sold: %t), in %s",
-				seed, longestSourceDelay, wantAfter, gotAfter, got.sold, h.trial)
+				seed, allowed, wantAfter, gotAfter, got.sold, h.trial)
 		default:
 			continue
 		}
