@@ -52,7 +52,8 @@ func outagePlan(b *core.Boot, s *core.State, account *core.Account) string {
 	case account.Gap.NoBid:
 		return kept + "paper trading can't sell without a price"
 	case onPaper:
-		return "the agent sells the position after " + grace + " with too few sources, if paper trading has a price then"
+		return "the agent sells the position after " + grace +
+			" with too few sources, if paper trading has a price then"
 	case account.TakesNoSell():
 		return kept + "the exchange can't take a sell; it sells if the outage lasts " + grace + " longer than that"
 	}

@@ -137,7 +137,7 @@ func statusOf(ctx context.Context, a *cli.AgentFlags, of *state.Agent) report.St
 	switch {
 	case err == nil:
 		return s
-	case errors.Is(err, cli.ErrNotRunning) && a.Suspended(of): //nolint:contextcheck // it reads only local files
+	case errors.Is(err, cli.ErrNotRunning) && a.Suspended(of):
 		none.NotReady = status.NotReady{Code: status.Stopped, Detail: err.Error() + ". " + suspendedNote}
 	case errors.Is(err, cli.ErrNotRunning):
 		//nolint:contextcheck // it reads only local files
