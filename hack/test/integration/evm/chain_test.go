@@ -242,6 +242,15 @@ func (c *chain) blocks(n int) {
 	}
 }
 
+// pass lets d of the chain's time pass. No transaction may be pending.
+func (c *chain) pass(d time.Duration) {
+	c.t.Helper()
+	// The node drops mined transactions from its pool in the background. A new block waits for that, and
+	// AdjustTime does not.
+	c.blocks(1)
+	c.must(c.AdjustTime(d))
+}
+
 // host returns the address of the node without its port.
 func (c *chain) host() string {
 	address, err := netip.ParseAddrPort(strings.TrimPrefix(c.url, "http://"))
