@@ -63,7 +63,7 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	if err := l.control.StopIfUnrecorded(obs.MS); err != nil {
 		return err
 	}
-	obs.Reconciling = l.Executor.Reconciling()
+	obs.Reconciling = l.Executor.ReconcilingAtTick()
 	obs.BalanceUnsettled = l.Executor.BalanceUnsettled(&obs.Account)
 	stopEnded := exitWaited && l.state.Open == nil && l.state.Position.Qty > 0
 	obs.Reconciled = stopEnded || l.reconciling && obs.Reconciling == ""

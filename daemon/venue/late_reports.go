@@ -39,6 +39,9 @@ type BalanceWatcher interface {
 	WatchBalances(ctx context.Context, u Urgency) core.Account
 	// WatchPause returns the time to leave between two such calls that are Routine.
 	WatchPause() time.Duration
+	// HasRoomToWatch reports whether the rate limit allows a look at the balances and a new stop now, without a gap
+	// in the Routine readings that follow.
+	HasRoomToWatch() bool
 	// UrgentTradesSince is SaleLister.TradesSince for a caller that expects a sale which ends the position. It
 	// may use the calls that the rate limit keeps for an exit, except one for the status of a cancel. With
 	// LastChance, it may use that one too.

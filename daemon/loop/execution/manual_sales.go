@@ -56,7 +56,7 @@ func (e *Executor) BookSales(ctx context.Context, a *core.Account) error {
 // bookShortfall books the listed sales that explain a shortfall in the account, which may be nil.
 func (e *Executor) bookShortfall(ctx context.Context, a *core.Account) error {
 	v, lists := e.Venue.(venue.SaleLister)
-	if !lists || a == nil || a.Err != "" || e.Reconciling() != "" {
+	if !lists || a == nil || a.Err != "" || e.Reconciling() != "" || e.StopAwaitsRoom() {
 		return nil
 	}
 	w := &e.sales

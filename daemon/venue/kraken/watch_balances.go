@@ -31,6 +31,15 @@ func (d *driver) EndedUrgently(ctx context.Context, ms int64, u venue.Urgency) (
 	return d.list(ctx, selection{by: byClose, since: ms}, keep)
 }
 
+// HasRoomToWatch implements spot.RationedDriver. On a shared key, other markets would use the room that a wait makes.
+func (d *driver) HasRoomToWatch() bool {
+	calls := costOf("QueryOrders")
+	if !d.within(d.accountAt, freshAge) {
+		calls += costOf("BalanceEx")
+	}
+	return d.client.shared() || d.client.allows(calls, whileWatching)
+}
+
 // RefreshBalances implements spot.RationedDriver.
 func (d *driver) RefreshBalances(ctx context.Context, u venue.Urgency) {
 	age := watchAge

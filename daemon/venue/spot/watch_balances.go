@@ -23,6 +23,8 @@ type RationedDriver interface {
 	// RefreshBalances renews the cached balances as venue.BalanceWatcher describes. After a failure, the cache
 	// is as it was.
 	RefreshBalances(ctx context.Context, u venue.Urgency)
+	// HasRoomToWatch is that of venue.BalanceWatcher.
+	HasRoomToWatch() bool
 	// EndedUrgently is Ended with the priority of venue.BalanceWatcher's UrgentTradesSince.
 	EndedUrgently(ctx context.Context, ms int64, u venue.Urgency) ([]OrderReport, error)
 }
@@ -35,7 +37,10 @@ func (v *Venue) WatchBalances(ctx context.Context, u venue.Urgency) core.Account
 	a := v.Account(ctx)
 	if stop := &v.stop; a.Err == "" && stop.id != "" {
 		changed := v.balances.Base != stop.watched.Base || v.balances.Held != stop.watched.Held
-		if changed && !stop.watchedAt.IsZero() { // The stop may have filled, or lost its hold.
+		if stop.watchedAt.IsZero() {
+			changed = v.balances.Held == 0
+		}
+		if changed { // The stop may have filled, or lost its hold.
 			stop.restingAt = time.Time{}
 		}
 		stop.watched = v.balances
@@ -51,6 +56,12 @@ func (v *Venue) WatchPause() time.Duration {
 		return 250 * time.Millisecond
 	}
 	return 2 * time.Second
+}
+
+// HasRoomToWatch implements venue.BalanceWatcher.
+func (v *Venue) HasRoomToWatch() bool {
+	d, rationed := v.driver.(RationedDriver)
+	return !rationed || d.HasRoomToWatch()
 }
 
 // UrgentTradesSince implements venue.BalanceWatcher.

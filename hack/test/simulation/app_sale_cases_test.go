@@ -49,6 +49,43 @@ func TestExitAtTheRateLimitSparesTheOwnersCoins(t *testing.T) {
 	}
 }
 
+// The second cancel comes when the rate limit is nearly used up, and the price falls 4 s after the sale.
+func TestThirdStopSparesTheOwnersCoins(t *testing.T) {
+	for _, trial := range []string{
+		"kraken p sag none foreign; appsale=recancel/13s/100/4s; risk.stopLossBps=300",
+		"kraken p sag none second foreign; appsale=recancel/7s/108/4s; risk.stopLossBps=500; tick.interval=5s",
+		"kraken p sag none foreign; appsale=recancel/2s/108/4s; risk.stopLossBps=200; tick.interval=100ms",
+	} {
+		expectBookedAppSale(t, trial)
+	}
+}
+
+// The owner cancels each new stop at once, and sells nothing. So the rate limit never has room to spare.
+func TestWaitForRoomIsShortAndDelaysNoExit(t *testing.T) {
+	for cancels := 1; cancels <= 4; cancels++ {
+		trial := must(parseTrial(withInitFile("kraken KCS stay none foreign;")))
+		playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
+			w.timeUntil(w.stopIsOpen)
+			for range cancels {
+				w.exchange.cancelStops()
+				// A query finds the cancel within 10 s, and the wait takes at most 15 s.
+				if took := w.timeUntil(w.stopIsOpen); took > 26*time.Second {
+					t.Errorf("%d cancels: want a new stop within 26s, got %v", cancels, took)
+				}
+			}
+			w.exchange.cancelStops()
+			w.stepFor(11 * time.Second)
+			if w.stopIsOpen() {
+				t.Fatalf("%d cancels: want the new stop to wait", cancels)
+			}
+			w.price = scale(w.price, -1200) / cent * cent
+			if took := w.timeUntil(func() bool { return !w.holds() }); took > 2*time.Second {
+				t.Errorf("%d cancels: want the position sold within 2s, got %v", cancels, took)
+			}
+		})
+	}
+}
+
 // Kraken's rate limit decides how often the balance is read, so each second since the cancel is a case of its own.
 func TestSaleInTheAppIsFoundWithinFourSecondsLong(t *testing.T) {
 	tier.Long(t)
