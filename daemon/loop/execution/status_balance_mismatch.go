@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -17,9 +18,10 @@ import (
 //   - A buy that seems to have bought nothing stays open while its coins have arrived. Believing the
 //     status would leave those coins unguarded, and buy a second position.
 //   - A sell that seems to have sold nothing stays open while its coins have left. Believing the status
-//     would sell the owner's coins in their place. An exchange stop is disputed only if the bid has
-//     reached its trigger, because the owner may also have cancelled it to sell manually. That dispute
-//     ends as soon as the venue lists such a sale.
+//     would sell the owner's coins in their place. A cancelled exchange stop is disputed only if the bid
+//     has reached its trigger, because the owner may also have cancelled it to sell manually. That dispute
+//     ends as soon as the venue lists such a sale. A stop that was accepted and has vanished is disputed at
+//     any bid.
 
 // buyPatience is how long after its expiry a buy's status may contradict the balances. The owner may
 // have bought or deposited those coins, so the status counts in the end.
@@ -61,8 +63,12 @@ func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus)
 	if !isExchange || !cancelled && !vanished || ourCancel || comparing {
 		return status
 	}
-	if e.disputed.id == sell.ID || e.mayHaveFilled(ctx, sell) {
-		e.disputeSell(ctx, sell, vanished && sell.Stop.State != core.StopPendingNew)
+	hidden := vanished && sell.Stop.State != core.StopPendingNew
+	switch c := &e.State.Covered; {
+	case e.disputed.id == sell.ID || e.mayHaveFilled(ctx, sell):
+		e.disputeSell(ctx, sell, hidden, hidden)
+	case hidden && max(c.Surplus, c.Earlier) >= sell.Qty/50: // The price may have recovered since the fill.
+		e.disputeSell(ctx, sell, true, false)
 	}
 	const why = "the balances show a sale that its status lacks"
 	switch {
@@ -84,16 +90,21 @@ func (e *Executor) mayHaveFilled(ctx context.Context, sell *core.Intent) bool {
 }
 
 // disputeSell begins the dispute about a sell if the account has lost about its quantity, and ends the dispute
-// if it has not. Unknown balances end no dispute. They begin one if the sell was accepted and has then
-// vanished, because the search for it has often used up Kraken's rate limit.
-func (e *Executor) disputeSell(ctx context.Context, sell *core.Intent, vanished bool) {
+// if it has not. Unknown balances end no dispute. They begin one if the fill is likely, because the search for a
+// vanished sell has often used up Kraken's rate limit. hidden is true if the sell was accepted and has then
+// vanished. A tick may since have taken its fill for a fall of the owner's coins.
+func (e *Executor) disputeSell(ctx context.Context, sell *core.Intent, hidden, likely bool) {
 	a := e.Venue.Account(ctx)
-	lost := e.State.Covered.Surplus - a.Total() + e.State.Position.Qty
+	lostSince := func(surplus fixed.Value) bool {
+		lost := surplus - a.Total() + e.State.Position.Qty
+		return max(lost-sell.Qty, sell.Qty-lost) <= sell.Qty/50
+	}
+	c := &e.State.Covered
 	known := a.Err == ""
 	switch {
-	case known && max(lost-sell.Qty, sell.Qty-lost) > sell.Qty/50:
+	case known && !lostSince(c.Surplus) && (!hidden || c.Earlier == 0 || !lostSince(c.Earlier)):
 		e.disputed = disputedOrder{}
-	case e.disputed.id != sell.ID && (known || vanished):
+	case e.disputed.id != sell.ID && (known || likely):
 		e.disputed = disputedOrder{sell.ID, e.Clock.Boot()}
 	}
 }

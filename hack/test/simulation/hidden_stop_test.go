@@ -1,0 +1,36 @@
+package simulation
+
+import (
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// Binance's queries lack each new order for a while. The stop fills in that time, and the price may recover.
+func TestStopThatFillsUnseenIsNotFollowedByASaleLong(t *testing.T) {
+	tier.Long(t)
+	for _, lag := range []time.Duration{30 * time.Second, time.Minute} {
+		for _, fallsAfter := range []time.Duration{time.Second, 12 * time.Second, 27 * time.Second} {
+			for _, recovers := range []bool{false, true} {
+				trial := must(parseTrial(withInitFile("binance BCS stay none foreign;")))
+				playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
+					w.exchange.lag(lag)
+					w.timeUntil(w.stopIsOpen)
+					w.stepFor(fallsAfter)
+					start := w.price
+					w.price = scale(start, -550) / cent * cent
+					w.stepFor(time.Second)
+					if recovers {
+						w.price = start
+					}
+					w.stepFor(lag + 30*time.Second)
+					if coins := w.exchange.books().coins; coins < 0 || w.holds() || w.stopIsOpen() {
+						t.Errorf("lag %v, fall after %v, recovery %t: want one sale, got %s coins and %d open orders",
+							lag, fallsAfter, recovers, coins, len(w.exchange.books().open()))
+					}
+				})
+			}
+		}
+	}
+}
