@@ -107,3 +107,42 @@ func TestResolutionAddsOnlyWhatIsNotBookedYet(t *testing.T) {
 		t.Errorf("want %+v, got %+v", want, s.Resolved[0].Booked)
 	}
 }
+
+func TestHigherSurplusIsKeptWhileAStatusMayBeLate(t *testing.T) {
+	for age, want := range map[int64]fixed.Value{lateStatusMS - 1: 5, lateStatusMS: 0} {
+		c := Covered{MS: 1000, Surplus: 5}
+		c.renew(2000, 3)
+		c.renew(2000+age, 3)
+		if c.Earlier != want {
+			t.Errorf("after %d ms: want %d, got %d", age, want, c.Earlier)
+		}
+	}
+}
+
+func TestExitThatLacksABidIsNoPositionMismatch(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, now bool
+		anomalies   int
+	}{
+		"both ticks have a bid":  {false, false, 1},
+		"the last tick had none": {true, false, 0},
+		"this tick has none":     {false, true, 0},
+	} {
+		s := State{Position: Position{Qty: fixed.One}, Exit: reason.StrategyFlat, Gap: PriceGap{NoBid: c.before}}
+		var f Facts
+		f.comparePositions(&s, &Observation{Account: Account{Base: fixed.One, Gap: PriceGap{NoBid: c.now}}})
+		if len(f.anomalies) != c.anomalies {
+			t.Errorf("%s: want %d anomalies, got %v", name, c.anomalies, f.anomalies)
+		}
+	}
+}
+
+func TestOnlyASuccessInABlockIsMined(t *testing.T) {
+	for state, want := range map[TransactionState]bool{
+		"": false, TransactionWaiting: false, TransactionMined: true, TransactionReverted: false,
+	} {
+		if got := (&UnresolvedOrder{Transaction: &Transaction{State: state}}).Mined(); got != want {
+			t.Errorf("%q: want %t, got %t", state, want, got)
+		}
+	}
+}

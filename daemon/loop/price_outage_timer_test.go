@@ -46,6 +46,19 @@ func TestOutageSellsNothingWhileTheStopRests(t *testing.T) {
 	g.CheckReplay()
 }
 
+func TestClosedMarketRestartsTheOutageUnlessAStopKeepsThePosition(t *testing.T) {
+	for stop, counts := range map[string]bool{"false": false, "true": true} {
+		g := startGuarded(t, "tick: {interval: 10s}\noracle: {maxAge: 60s}", "risk: {exchangeStop: "+stop+"}")
+		g.Price = agenttest.At("")
+		g.sellsRejected = true
+		g.Wait = func() { g.Clock.Advance(10 * time.Second) }
+		g.Tick(4)
+		if got := g.LastTick().Obs.StaleMS; (got >= 30_000) != counts {
+			t.Errorf("exchangeStop %s: want the outage to count: %t, got %d ms", stop, counts, got)
+		}
+	}
+}
+
 func TestGraceCountsNeitherSleepNorDowntime(t *testing.T) {
 	g := startGuarded(t, hourlyWithGrace)
 	g.Price = agenttest.At("")

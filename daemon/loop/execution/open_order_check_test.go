@@ -8,6 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -42,6 +43,26 @@ func TestListOfOpenOrdersHasADeadlineOfItsOwn(t *testing.T) {
 		must(t, r.Submit(excused))
 		if r.requests != c.requests {
 			t.Errorf("%s: want the requests %q, got %q", name, c.requests, r.requests)
+		}
+	}
+}
+
+// timedExchange is an exchange that measures its latency.
+type timedExchange struct {
+	*exchangeVenue
+	slow bool
+}
+
+func (v timedExchange) Latency() httpx.Latency { return httpx.Latency{Slow: v.slow} }
+
+func TestLeaseIsRenewedAfterTheListOfASlowExchange(t *testing.T) {
+	for slow, want := range map[bool]string{false: "O", true: "OR"} {
+		r := newRig()
+		r.Venue = timedExchange{r.useExchange(), slow}
+		r.Renew = func() { r.requests += "R" }
+		r.PrepareBuy(t.Context(), t.Context(), nil)
+		if r.requests != want {
+			t.Errorf("slow %t: want %q, got %q", slow, want, r.requests)
 		}
 	}
 }

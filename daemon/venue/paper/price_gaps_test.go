@@ -77,6 +77,10 @@ func TestStopMeetsTheCandlesOfAGap(t *testing.T) {
 			[]paper.Candle{calm, minute(2, "90", "93", "90", "93"), minute(3, "93", "100", "93", "100")},
 			sale{"94", 3, ""},
 		},
+		"a first open far from the last bid": {
+			[]paper.Candle{minute(1, "89", "93", "89", "93"), minute(2, "93", "100", "93", "100")},
+			sale{"94", 2, ""},
+		},
 		"through the limit within a minute": {
 			[]paper.Candle{minute(2, "100", "100", "93.99", "100")}, sale{"95", 2, core.UnwatchedJump},
 		},

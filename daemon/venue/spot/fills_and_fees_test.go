@@ -20,7 +20,8 @@ func TestSellWaitsForACostOf0AndIsThenEstimated(t *testing.T) {
 	x.showWithoutCost(spot.Closed, "0.1")
 	o := x.sell()
 	x.do(o, core.Pending)
-	x.query(29_999*ms, o, core.Pending)
+	x.equal("reason", "executed, but its cost is not known yet: the exchange shows a cost of 0",
+		x.query(29_999*ms, o, core.Pending).Reason)
 	got := x.query(ms, o, core.Filled)
 	x.equal("fills", fill("0.1", "0.8"), got.Fills)
 	x.equal("estimated", true, got.Estimated)
