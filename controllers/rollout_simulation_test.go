@@ -302,7 +302,7 @@ func (w *walk) checkApproval(before snapshot, set *appsv1.StatefulSet) {
 	w.backupLost = false
 }
 
-// mayApproveUntried lists the exceptions that docs/reference/drains.md documents.
+// mayApproveUntried lists the exceptions that docs/kubernetes/agents.md documents.
 func (w *walk) mayApproveUntried(before snapshot, template *desired.Template) bool {
 	podFails := plan.PodFailure(before.pod) != "" && (before.pod != nil || w.clock.Since(w.reported) > 2*time.Minute)
 	return w.suspended || before.recordLost && before.pod == nil ||

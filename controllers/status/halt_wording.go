@@ -33,7 +33,7 @@ func ledgerFault(reason string) string {
 
 // ledgerRemedy returns the next step for a reason to reject the ledger of the named agent.
 func ledgerRemedy(reason, agent string) string {
-	const guide = "docs/reference/recovery-cases.md"
+	const guide = "docs/kubernetes/recovery.md"
 	switch reason {
 	case witness.ReasonNewOrigin:
 		return "If the old volume is lost, run kubectl tau recover " + agent +

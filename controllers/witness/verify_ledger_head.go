@@ -21,7 +21,7 @@ import (
 // A rejection orders the daemon to halt until a head is accepted. After a rejection, reports are
 // ignored until the daemon restarts or the user accepts the new origin: see StillRejected.
 // controllers/plan/ledger_head_and_retention.go passes Judge every other head in a current report.
-// docs/reference/recovery-cases.md describes the recovery steps.
+// docs/kubernetes/recovery.md describes the recovery steps.
 //
 // The daemon checks too. At startup it rejects a ledger that does not extend the head on its Lease:
 // see daemon/agent/ledger_recovery.go.

@@ -15,7 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-const daemonIntro = `[Production](../kubernetes/production.md) shows how
+const daemonIntro = `[Monitoring](../kubernetes/monitoring.md) shows how
 to collect these metrics and alert on them. In
 the market ETH/USD, base units are ETH and quote units are USD.
 

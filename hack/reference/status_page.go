@@ -29,12 +29,12 @@ Each condition has a *reason*, which is a code for scripts, and a message for pe
 decision, Healthy, CanBuy and Protected are Unknown, with one of the reasons of Ready. Besides the reasons below, Ready,
 Healthy and CanBuy can have the code of a fault or of a block. [Troubleshooting](troubleshooting.md) lists those codes.
 
-**In a script, [wait for the condition Ready](../kubernetes/install.md#change-it)** after you create or edit an agent.
+**In a script, [wait for the condition Ready](../kubernetes/agents.md#change-it)** after you create or edit an agent.
 Ready is True for a Running, Paused, Quarantined or Suspended agent, and Unknown if the state is. In any other state it
 is False. Each condition has an observedGeneration, so that a wait does not pass on the status from before your edit.
 
 Flux and Helm 4 judge an agent by Ready, Reconciling and Stalled, and so does Argo CD once you have added
-[its health check](gitops.md). So pausing an agent does not block your other changes, but a Stalled or Halted agent
+[its health check](../kubernetes/gitops.md). So pausing an agent does not block your other changes, but a Stalled or Halted agent
 fails a sync.
 
 If a setting, a Secret or the strategy is wrong, the agent is Pending, so a sync waits. After two minutes the agent is

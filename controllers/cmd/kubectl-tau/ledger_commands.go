@@ -66,7 +66,7 @@ func ledgerCommand(p *plugin) *cobra.Command {
 func restoreCommand() *cobra.Command {
 	refuse := func(*cobra.Command, []string) error {
 		return errors.New("nothing was restored, because a restore takes several steps in a cluster. " +
-			"Follow docs/reference/recovery-cases.md#restore-a-backup-in-a-cluster")
+			"Follow docs/kubernetes/recovery.md#restore-a-backup-in-a-cluster")
 	}
 	// Arguments are checked before the plugin connects, so the answer needs no cluster.
 	return &cobra.Command{

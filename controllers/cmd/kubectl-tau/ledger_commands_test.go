@@ -129,7 +129,7 @@ func FuzzBackup(f *testing.F) {
 func TestLedgerRestorePointsToItsProcedureWithoutACluster(t *testing.T) {
 	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "none"))
 	_, err := execute(t, plugin{}, "ledger", "restore", "eth", "backup")
-	const section = "docs/reference/recovery-cases.md#restore-a-backup-in-a-cluster"
+	const section = "docs/kubernetes/recovery.md#restore-a-backup-in-a-cluster"
 	if err == nil || !strings.Contains(err.Error(), section) {
 		t.Errorf("want an error that names %s, got %v", section, err)
 	}

@@ -88,7 +88,7 @@ var halts = map[HaltReason]Row{
 	HaltLedgerNewOrigin: {
 		Cause: "its volume holds a different ledger than before",
 		Remedy: "if the old volume is lost, use the command recover. If you have restored a backup, accept it " +
-			"as described in docs/reference/recovery-cases.md",
+			"as described in docs/kubernetes/recovery.md",
 		HasHashes: true,
 	},
 	HaltArchiveUnusable: {

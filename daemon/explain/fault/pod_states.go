@@ -32,7 +32,7 @@ var podStates = map[Code]Row{
 	TrialFailed: {
 		Consequence: Consequence{Clause: "the agent runs on unchanged"},
 		Cause:       "a change has failed its trial in a separate pod",
-		Remedy:      "correct the cause, or revert the change. To skip the trial, see docs/reference/drains.md",
+		Remedy:      "correct the cause, or revert the change. To skip the trial, see docs/kubernetes/agents.md",
 		Ends:        ByUser,
 	},
 }

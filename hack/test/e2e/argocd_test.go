@@ -23,7 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
-// TestArgoCDFollowsTheGitOpsPage gives the Applications of docs/reference/gitops.md to the real
+// TestArgoCDFollowsTheGitOpsPage gives the Applications of docs/kubernetes/gitops.md to the real
 // Argo CD. It needs a cluster without an operator, so only `hack/test/e2e/run argocd` runs it.
 func TestArgoCDFollowsTheGitOpsPage(t *testing.T) {
 	startArgoCD(t)
@@ -150,7 +150,7 @@ var printedApplication = regexp.MustCompile("(?s)```yaml\n(apiVersion: argoproj.
 // applyFromPage applies an Application as the page prints it, except for the repository's URL.
 func (g *gitOps) applyFromPage(name string) {
 	g.Helper()
-	page := mustRead(g.T, filepath.Join(root, "docs/reference/gitops.md"))
+	page := mustRead(g.T, filepath.Join(root, "docs/kubernetes/gitops.md"))
 	for _, match := range printedApplication.FindAllStringSubmatch(page, -1) {
 		if match[2] == name {
 			apply(g.T, strings.Replace(match[1], "https://git.example/team/taudaemon.git", "file://"+g.repository, 1))

@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/e2e/docs"
 )
 
-// firstAgent makes the agent that docs/kubernetes/install.md begins with. The daemon can report before the
+// firstAgent makes the agent that docs/kubernetes/agents.md begins with. The daemon can report before the
 // kubelet does, and port-forward and logs refuse a pod that is still Pending.
 const firstAgent = `kubectl apply -f config/samples/01-first-try/agent.yaml
 kubectl wait taudaemon first --for=jsonpath='{.status.ledger.size}' --timeout=3m
@@ -19,14 +19,14 @@ kubectl wait pod first-taud-0 --for=condition=Ready --timeout=3m
 
 // given makes what a page takes for granted.
 var given = map[string]string{
-	"docs/trust/audit.md":          firstAgent,
-	"docs/kubernetes/recovery.md":  firstAgent,
-	"docs/reference/gitops.md":     "kubectl create configmap argocd-cm\n",
-	"docs/reference/restricted.md": "touch ca.crt\n",
-	"docs/trading/exchanges.md":    "mkdir -p secrets/binance secrets/kraken\n",
-	"docs/trading/uniswap.md":      "mkdir -p secrets/wallet\n",
-	"docs/trust/safety-spec.md":    "mkdir my-specs\n",
-	"docs/trading/daily.md":        firstAgent,
+	"docs/trust/audit.md":           firstAgent,
+	"docs/kubernetes/recovery.md":   firstAgent,
+	"docs/kubernetes/gitops.md":     "kubectl create configmap argocd-cm\n",
+	"docs/kubernetes/restricted.md": "touch ca.crt\n",
+	"docs/trading/exchanges.md":     "mkdir -p secrets/binance secrets/kraken\n",
+	"docs/trading/uniswap.md":       "mkdir -p secrets/wallet\n",
+	"docs/trust/safety-spec.md":     "mkdir my-specs\n",
+	"docs/trading/daily.md":         firstAgent,
 }
 
 // TestCommandsOfThePagesWorkOnACluster runs each page in a namespace of its own.

@@ -46,7 +46,7 @@ func restoreCommand() *cobra.Command {
 		Long: "Restore a backup. The restored ledger gets a new unique name (its origin), a new signing key,\n" +
 			"and a record that says where the backup ended.\n" +
 			"If the folder LEDGER exists, it is moved to a new folder beside it, and never deleted.\n" +
-			"For an agent in a cluster, follow docs/reference/recovery-cases.md#restore-a-backup-in-a-cluster.",
+			"For an agent in a cluster, follow docs/kubernetes/recovery.md#restore-a-backup-in-a-cluster.",
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := state.RefuseRoot(args[1], filepath.Dir(args[1])); err != nil {
