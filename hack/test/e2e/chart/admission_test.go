@@ -400,9 +400,9 @@ func TestTwoReleasesShareTheAdmissionPoliciesLong(t *testing.T) {
 	release(owner, "install", "taudaemon", chart, "--take-ownership", "--set", "watchNamespaces={"+owner+"}")
 	release(team, "upgrade", "taudaemon", chart, "--reuse-values")
 	release(team, "uninstall", "taudaemon")
-	expect("a full install", 5)
+	expect("a full install", 9)
 	// It would conflict with Helm if the file left out a default.
 	kubectl(t, "apply", "--server-side", "-k", "config/admission")
 	release(owner, "uninstall", "taudaemon")
-	expect("after the uninstall", 0)
+	expect("after the uninstall", 2) // taudaemon-in-use and its binding stay, as the agents do
 }
