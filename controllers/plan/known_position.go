@@ -16,6 +16,9 @@ import (
 // A stale or missing report never counts. Stops, deletions, mode changes, status and metrics all
 // follow from MayHold.
 
+// unconfirmed is why an agent that looks flat may still hold a position.
+const unconfirmed = "the daemon has not confirmed yet that it holds no position"
+
 // MayHold returns why the agent may still hold or open a position, or "".
 func (o *Observed) MayHold() string {
 	r := o.ReportState.Last
@@ -52,7 +55,7 @@ func (o *Observed) MayHold() string {
 	case !holdsNothing(r):
 		return "the agent holds " + Coins(o.TauDaemon, r.Position.Quantity)
 	case !o.provesFlat(r):
-		return "the daemon has not confirmed yet that it holds no position"
+		return unconfirmed
 	}
 	return ""
 }
