@@ -180,6 +180,19 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		`{"metadata":{"annotations":{"taudaemon.io/approve":"f370f75ab1f6 ada"}}}`)
 	expect(false, stop, `{"spec":{"mode":"Paper"}}`, `{"spec":{"logLevel":"debug"}}`,
 		`{"metadata":{"finalizers":["taudaemon.io/flatten"]}}`)
+	if err := patch(editor, `{"metadata":{"finalizers":["taudaemon.io/flatten","a.io/b"]}}`); err != nil {
+		t.Fatal(err)
+	}
+	const abandon = `{"metadata":{"finalizers":null}}`
+	expect(true, abandon, `{"metadata":{"finalizers":["a.io/b"]}}`)
+	expect(false, `{"metadata":{"finalizers":["taudaemon.io/flatten"]}}`)
+	operator, err := client.New(envtest.ManagerConfig(t), client.Options{Scheme: envtest.Scheme(t)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := patch(operator, abandon, client.DryRunAll); err != nil {
+		t.Errorf("expected the operator allowed to remove its finalizer, found %v", err)
+	}
 	if err := patch(editor, stop); err != nil {
 		t.Fatal(err)
 	}

@@ -36,6 +36,13 @@ spec:
       (!oldObject.spec.?suspend.orValue(false) || object.spec.?suspend.orValue(false)) ||
       variables.permitted
     message: "releasing or resuming a Live agent, or approving or denying its buy, needs permission to update taudaemons/live"
+  # Without its finalizer, a deleted agent abandons its position. The operator removes it after the sale, and is
+  # recognized by its right to write the status.
+  - expression: >-
+      !variables.live || !('taudaemon.io/flatten' in oldObject.metadata.?finalizers.orValue([])) ||
+      'taudaemon.io/flatten' in object.metadata.?finalizers.orValue([]) || variables.permitted ||
+      authorizer.group('taudaemon.io').resource('taudaemons').subresource('status').namespace(request.namespace).check('patch').allowed()
+    message: "removing the finalizer of a Live agent needs permission to update taudaemons/live"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
