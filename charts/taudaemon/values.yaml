@@ -62,8 +62,8 @@ crds:
   # Install and upgrade the CRDs, the users' roles and the admission policies. Use false if
   # another release or an administrator installs them.
   install: true
-  # Keep the CRDs when the release is uninstalled. With false, all TauDaemons and RiskPolicies are
-  # deleted with them.
+  # Keep the CRDs and the admission policy taudaemon-in-use when the release is uninstalled. With
+  # false, all TauDaemons and RiskPolicies are deleted with them, so delete Live agents first.
   keep: true
 
 rbac:

@@ -81,6 +81,7 @@ func buildTemplate(
 		Image:     image,
 		Ledger:    LedgerFolder(td),
 		Archive:   td.Spec.Ledger.Archive.SecretRef.Name,
+		Needs:     podNeeds(spec),
 	}
 	if a.Strategy != nil {
 		digest, err := Digest([]any{a.Strategy, a.podLabels})

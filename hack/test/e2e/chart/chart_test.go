@@ -428,14 +428,16 @@ func TestTeamInstallsWithoutRightsInTheCluster(t *testing.T) {
 	}
 }
 
-// TestCRDOutlivesTheOperator matters because all agents are deleted with their CRD. The test of
-// kustomize above shows that config/ has the same mark for Flux.
+// TestCRDOutlivesTheOperator matters because all agents are deleted with their CRD. The policy that
+// protects them stays as well. The test of kustomize above shows that config/ has the same mark for Flux.
 func TestCRDOutlivesTheOperator(t *testing.T) {
 	keeping := rendered(t, "taudaemon-system")
 	notKeeping := rendered(t, "taudaemon-system", "crds.keep=false")
 	for _, crd := range []string{
 		"CustomResourceDefinition /taudaemons.taudaemon.io",
 		"CustomResourceDefinition /riskpolicies.taudaemon.io",
+		"ValidatingAdmissionPolicy /taudaemon-in-use",
+		"ValidatingAdmissionPolicyBinding /taudaemon-in-use",
 	} {
 		kept := keeping[crd].GetAnnotations()
 		notKept := notKeeping[crd].GetAnnotations()
