@@ -44,7 +44,8 @@ kubectl() {
   case "$*" in
     port-forward* | "tau dashboard"*) background 'grep 127.0.0.1 "$OUT/background"' kubectl "$@" ;;
     get\ *) command kubectl "$@" ;;
-    *taudaemon-system* | *"-k config/"* | *config/policy* | *--all-namespaces* | *" -A"* | drain\ * | *" node "*)
+    *taudaemon-system* | *"-k config/"* | *config/policy* | *--all-namespaces* | *" -A"* | drain\ * | *" node "* | \
+      *" crd "* | *validatingadmissionpolicy*)
       [[ $* != *--server-side* ]] || set -- "$@" --force-conflicts
       command kubectl "$@" --dry-run=server ;;
     *) command kubectl "$@" ;;
