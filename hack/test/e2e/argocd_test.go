@@ -28,6 +28,8 @@ import (
 func TestArgoCDFollowsTheGitOpsPage(t *testing.T) {
 	startArgoCD(t)
 	g := newGitOps(t)
+	d := openDesk(t, "trading")
+	live := &editor{desk: d, holder: &holder{market: d.open("eth", "ETH/USD"), name: "eth"}}
 	kubectl(t, "-n", "argocd", "patch", "configmap", "argocd-cm", "--type=merge",
 		"--patch-file", filepath.Join(root, "config/health/argocd.yaml"))
 
@@ -37,7 +39,7 @@ func TestArgoCDFollowsTheGitOpsPage(t *testing.T) {
 	g.await("taudaemon", "Healthy")
 
 	shell(t, filepath.Join(root, "bin/taud"), "init", filepath.Join(g.repository, "agents"))
-	script := mustRead(t, g.scriptFile())
+	script := mustRead(t, filepath.Join(g.repository, scriptFile))
 	g.commit("a new agent")
 	g.applyFromPage("agents")
 	g.await("agents", "Healthy")
@@ -46,6 +48,10 @@ func TestArgoCDFollowsTheGitOpsPage(t *testing.T) {
 	g.expectRefused("a mistyped column", strings.Replace(script, `candles["close"]`, `candles["clsoe"]`, 1))
 	g.expectRefused("a mistyped import", "import pandsa\n"+script)
 	g.expectAccepted("the fix", script)
+
+	g.addHolder(live)
+	g.expectMoveKeepsTheHolder(live)
+	g.expectPrunedHolderStaysGuarded(live)
 
 	g.expectRemovalKeepsTheAgent()
 }
@@ -108,7 +114,7 @@ type gitOps struct {
 	*testing.T
 	repository string
 	head       string          // the last commit
-	broken     map[string]bool // the commits whose script raises
+	broken     map[string]bool // the commits that must not pass as healthy
 	// changes has every change of an Application. Polling could miss a wrong status that lasts
 	// only a moment, which is enough to end a pipeline's wait.
 	changes <-chan watch.Event
@@ -147,13 +153,15 @@ func (g *gitOps) commit(subject string) {
 
 var printedApplication = regexp.MustCompile("(?s)```yaml\n(apiVersion: argoproj.io/.*?name: (\\w+).*?)```")
 
-// applyFromPage applies an Application as the page prints it, except for the repository's URL.
-func (g *gitOps) applyFromPage(name string) {
+// applyFromPage applies an Application as the page prints it, except for the repository's URL
+// and those edits.
+func (g *gitOps) applyFromPage(name string, edits ...string) {
 	g.Helper()
 	page := mustRead(g.T, filepath.Join(root, "docs/kubernetes/gitops.md"))
 	for _, match := range printedApplication.FindAllStringSubmatch(page, -1) {
 		if match[2] == name {
-			apply(g.T, strings.Replace(match[1], "https://git.example/team/taudaemon.git", "file://"+g.repository, 1))
+			edits = append(edits, "https://git.example/team/taudaemon.git", "file://"+g.repository)
+			apply(g.T, strings.NewReplacer(edits...).Replace(match[1]))
 			return
 		}
 	}
@@ -203,23 +211,20 @@ func (g *gitOps) await(name, health string) {
 			}
 			g.Logf("%5.1f s: %v", time.Since(begun).Seconds(), got)
 			if g.broken[got.revision] && got.sync == "Synced" && got.health == "Healthy" {
-				g.Fatalf("expected no healthy sync of a script that raises, found %v", got)
+				g.Fatalf("expected no healthy sync of a broken commit, found %v", got)
 			}
 			last = got
 		}
 	}
 }
 
-func (g *gitOps) scriptFile() string { return filepath.Join(g.repository, "agents/ema.py") }
+const scriptFile = "agents/ema.py"
 
-// push commits a script, and notifies Argo CD as a git host's webhook does.
+// push publishes a script.
 func (g *gitOps) push(subject, script string) {
 	g.Helper()
-	if err := os.WriteFile(g.scriptFile(), []byte(script), 0o644); err != nil {
-		g.Fatal(err)
-	}
-	g.commit(subject)
-	kubectl(g.T, "-n", "argocd", "annotate", "--overwrite", "application/agents", "argocd.argoproj.io/refresh=normal")
+	g.write(scriptFile, script)
+	g.publish(subject)
 }
 
 // expectAccepted pushes a script, which must be running when the Application is Healthy.

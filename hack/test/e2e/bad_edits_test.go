@@ -354,11 +354,9 @@ func noSpareQuota(e *editor) {
 // skipTrial forces an edit that is held back.
 func (e *editor) skipTrial() {
 	e.Helper()
-	e.edit("suspend: true")
-	e.await(e.name, "its suspension", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.State == v1alpha1.StateSuspended
-	})
+	e.stopForRepair(e.name)
 	e.edit("suspend: false")
+	e.resumeAfterRepair(e.name)
 }
 
 // evictionLoop makes a mistake that may pass its trial, because the kubelet checks a pod's storage only

@@ -1,7 +1,8 @@
 // Package e2e tests on a real cluster what a user does: apply, watch, break, fix, suspend, change
 // and delete. The tests have the build tag e2e. `make e2e` starts the cluster, loads the images,
 // installs the operator and runs the tests. Only the test with Argo CD needs a cluster without an
-// operator, which `hack/test/e2e/run argocd` starts.
+// operator, which `hack/test/e2e/run argocd` starts. The test of the uninstall leaves such a cluster, and
+// `hack/test/e2e/run install` runs it.
 //
 // Agents run in a namespace that enforces Pod Security "restricted". Three deployments of
 // hack/test/e2e/feed play their prices over HTTP. To make a source fail, a test scales its

@@ -393,11 +393,12 @@ func TestDeletionRemovesAllButTheVolume(t *testing.T) {
 	t.Parallel()
 	create(t, "deleted")
 	eventually(t, "deleted", 30*time.Second, "ticks", pastTick(t, 3))
+	begun := time.Now()
 	kubectl(t, "-n", namespace, "delete", "taudaemon", "deleted", "--timeout=60s")
-	const kinds = "statefulsets,pods,services,configmaps,serviceaccounts,roles,rolebindings,leases"
+	t.Logf("a Paper agent is gone after %.1f s (target 15 s)", time.Since(begun).Seconds())
 	left := func() string {
 		var ours []string
-		for _, n := range strings.Fields(kubectl(t, "-n", namespace, "get", kinds, "-o", "name")) {
+		for _, n := range strings.Fields(kubectl(t, "-n", namespace, "get", childKinds, "-o", "name")) {
 			if strings.Contains(n, "/deleted-taud") {
 				ours = append(ours, n)
 			}

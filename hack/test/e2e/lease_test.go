@@ -64,10 +64,13 @@ func (e *editor) renewed() time.Time {
 func (e *editor) expectSaleAfterAJump() {
 	e.Helper()
 	e.expectSamePod()
+	jump := time.Now()
 	e.setPrice(94)
-	if sale := e.awaitFilledSell(); sale.Trigger != 0 {
+	sale := e.awaitFilledSell()
+	if sale.Trigger != 0 {
 		e.Errorf("expected the daemon's own sell, found the exchange stop %+v", sale)
 	}
+	e.Logf("sold %.1f s after the jump (target 15 s)", sale.Closed.Sub(jump).Seconds())
 }
 
 // expectSaleInAnOutage cuts the pod off from the API server, and lets the price jump four minutes later.

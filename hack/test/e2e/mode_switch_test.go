@@ -149,7 +149,7 @@ func TestPaperToLiveAndBackIsOneWord(t *testing.T) {
 	m := openMarket(t, coins)
 	apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Secret, metadata: {name: %s, namespace: %s},
 		stringData: {api-key: key, private-key: c2VjcmV0, allowed-hosts: %s}}`, name, namespace, hostIP))
-	t.Cleanup(func() { kubectl(t, "-n", namespace, "delete", "secret", name) })
+	t.Cleanup(func() { deleteOnceAllowed(t, "-n", namespace, "secret", name) })
 	create(t, name, append(m.edits("holds"),
 		"spec:\n", fmt.Sprintf("spec:\n  mode: Paper\n  market: ETH/USD\n"+
 			"  venue: {kraken: {url: %q, secretRef: {name: %s}}}\n", m.url, name))...)
@@ -200,28 +200,5 @@ func TestPaperToLiveAndBackIsOneWord(t *testing.T) {
 		if out, code := taud(t, "replay", filepath.Join(ledgers(t, namespace, name), folder)); code != 0 {
 			t.Errorf("taud replay of %s: exit %d: %s", folder, code, out)
 		}
-	}
-}
-
-// TestDeletedNamespaceTakesNoPositionWithIt deletes a live agent together with its Role, its Lease
-// and its volume, in whatever order Kubernetes takes.
-func TestDeletedNamespaceTakesNoPositionWithIt(t *testing.T) {
-	t.Parallel()
-	const ns = "left"
-	m := openMarket(t, 0)
-	kubectl(t, "create", "namespace", ns)
-	t.Cleanup(func() { kubectl(t, "delete", "namespace", ns, "--ignore-not-found", "--wait=false") })
-	kubectl(t, "-n", ns, "create", "secret", "generic", "kraken", "--from-literal=api-key=key",
-		"--from-literal=private-key=c2VjcmV0", "--from-literal=allowed-hosts="+hostIP)
-	edits := append(m.edits("holds"), "NAME", "left", "namespace: agents", "namespace: "+ns, "spec:\n",
-		fmt.Sprintf("spec:\n  mode: Live\n  onStop: Flatten\n  market: ETH/USD\n"+
-			"  venue: {kraken: {url: %q, secretRef: {name: kraken}}}\n", m.url))
-	apply(t, strings.NewReplacer(edits...).Replace(mustRead(t, "agent.yaml")))
-	until(t, 3*time.Minute, "a live position", func() bool { return m.Balance("XETH") == 2*fixed.One }, func() string {
-		return kubectl(t, "-n", ns, "describe", "taudaemon", "left")
-	})
-	kubectl(t, "delete", "namespace", ns, "--timeout=2m")
-	if held := m.Balance("XETH"); held != 0 {
-		t.Errorf("expected the position sold, found %s on the account", held)
 	}
 }

@@ -79,6 +79,12 @@ func hasGuardedPosition(td v1alpha1.TauDaemon) bool {
 func (e *editor) begin(edits ...string) {
 	e.Helper()
 	apply(e.T, e.manifest(e.name, edits...))
+	e.awaitFirstPosition()
+}
+
+// awaitFirstPosition waits for the position of a new agent, and notes its orders and its pod.
+func (e *editor) awaitFirstPosition() {
+	e.Helper()
 	e.skipTakeover(e.name)
 	e.before = e.await(e.name, "a position", hasGuardedPosition)
 	e.orders = e.Orders()

@@ -166,7 +166,8 @@ func TestUnderAPolicyWhoMovedDecides(t *testing.T) {
 	d.await("eth", "the kill switch", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.Policy != nil && td.Status.Policy.Incident == 7
 	})
-	trader("", "delete", "taudaemon", "eth", "--timeout=60s")
+	trader("", "delete", "taudaemon", "eth", "--wait=false")
+	trader("", "patch", "taudaemon", "eth", "--type=merge", "-p", `{"metadata":{"finalizers":null}}`)
 	until(t, 2*time.Minute, "the pod and the Lease of eth to go", func() bool {
 		return !d.has("eth-taud-0", &corev1.Pod{}) && !d.has("eth-taud", &coordinationv1.Lease{})
 	}, nil)

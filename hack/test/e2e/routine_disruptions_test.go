@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -138,49 +137,13 @@ func TestDrainSellsNothingAndWaitsForASoleGuard(t *testing.T) {
 	d.awaitBudget(sole.name, false)
 }
 
-// TestRoutineEventsSendNoOrder begins all events at once, each with two agents of its own.
 func TestRoutineEventsSendNoOrder(t *testing.T) {
 	t.Parallel()
 	d := openDesk(t, "routine")
-	all := d.hold("token-stop", "token-sole", "gone-stop", "gone-sole")
-	losesToken := all[0:2]
-	deleted := all[2:4]
-	do := func(args ...string) { kubectl(t, append([]string{"-n", d.namespace}, args...)...) }
-
-	do("delete", "serviceaccount", "token-stop-taud", "token-sole-taud")
-	do("delete", "taudaemon", "gone-stop", "gone-sole")
-	apply(t, d.manifest("gone-stop",
-		append(deleted[0].edits(), "{name: gone-stop, namespace", "{name: renamed, namespace")...))
-
-	for _, h := range deleted {
-		want := "unsold. No stop-loss order protects them"
-		if !h.sole() {
-			want = "Its client order ID is " + h.before.Status.ExchangeStop.OrderID
-		}
-		until(t, time.Minute, fmt.Sprintf("a Warning Event about %s with %q", h.name, want), func() bool {
-			for _, e := range list[corev1.Event](t, d.namespace, &corev1.EventList{}) {
-				if e.InvolvedObject.Name == h.name && e.Type == corev1.EventTypeWarning &&
-					strings.Contains(e.Message, want) {
-					return true
-				}
-			}
-			return false
-		}, nil)
-	}
-	for _, h := range losesToken {
+	all := d.hold("token-stop", "token-sole")
+	kubectl(t, "-n", d.namespace, "delete", "serviceaccount", "token-stop-taud", "token-sole-taud")
+	for _, h := range all {
 		d.awaitSuccessor(h)
-	}
-	oldStop := deleted[0].before.Status.ExchangeStop.OrderID
-	d.await("renamed", "a pause for the stop order of its old name", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.State == v1alpha1.StatePaused &&
-			strings.Contains(condition(td, v1alpha1.ConditionReady).Message, oldStop)
-	})
-
-	for _, h := range deleted {
-		var claim corev1.PersistentVolumeClaim
-		if !d.has(h.name+"-taud", &claim) || claim.DeletionTimestamp != nil {
-			t.Errorf("%s: expected its volume claim to stay, found %+v", h.name, claim.ObjectMeta)
-		}
 	}
 	d.expectNoOrder(all...)
 }

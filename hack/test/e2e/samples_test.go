@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -348,7 +349,10 @@ func tell(t *testing.T, namespace string) story {
 		t.Fatal(err)
 	}
 	s.run("kubectl create namespace " + s.namespace)
-	t.Cleanup(func() { kubectl(t, "delete", "namespace", s.namespace, "--wait=false") })
+	t.Cleanup(func() {
+		abandon(t, client.InNamespace(s.namespace))
+		deleteOnceAllowed(t, "namespace", s.namespace)
+	})
 	s.run("kubectl config set-context --current --namespace=" + s.namespace)
 	return s
 }
@@ -467,12 +471,12 @@ func (i *internet) proxy(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer server.Close()
-	client, _, err := http.NewResponseController(w).Hijack()
+	caller, _, err := http.NewResponseController(w).Hijack()
 	if err != nil {
 		return // the client is gone
 	}
-	defer client.Close()
-	_, _ = io.WriteString(client, "HTTP/1.1 200 OK\r\n\r\n")
-	go func() { _, _ = io.Copy(server, client) }()
-	_, _ = io.Copy(client, server)
+	defer caller.Close()
+	_, _ = io.WriteString(caller, "HTTP/1.1 200 OK\r\n\r\n")
+	go func() { _, _ = io.Copy(server, caller) }()
+	_, _ = io.Copy(caller, server)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -36,14 +37,17 @@ func TestWrongKernelNeverTradesLive(t *testing.T) {
 	setKernel(strings.Replace(good, stay, "ostate[t-1] & ihold_expired[t]'", 1))
 	kubectl(t, "-n", namespace, "create", "secret", "generic", name, "--from-literal=api-key=key",
 		"--from-literal=private-key=c2VjcmV0", "--from-literal=allowed-hosts="+hostIP)
-	t.Cleanup(func() { kubectl(t, "-n", namespace, "delete", "secret/"+name, "configmap/"+name) })
+	t.Cleanup(func() { deleteOnceAllowed(t, "-n", namespace, "secret/"+name, "configmap/"+name) })
 	// Short limits prove faster.
 	edits := append(m.edits("holds"), "NAME", name, "{clearTicks: 6}", "{clearTicks: 2, failHoldTicks: 2}",
 		"cooldownTicks: 0", "cooldownTicks: 0, maxPositionTicks: 20", "spec:\n",
 		fmt.Sprintf("spec:\n  mode: Live\n  market: ETH/USD\n  venue: {kraken: {url: %q, secretRef: {name: %s}}}\n"+
 			"  engine: {specs: {configMapRef: {name: %[2]s}}}\n", m.url, name))
 	apply(t, strings.NewReplacer(edits...).Replace(mustRead(t, "agent.yaml")))
-	t.Cleanup(func() { remove(t, name) })
+	t.Cleanup(func() {
+		abandon(t, client.InNamespace(namespace), client.MatchingFields{"metadata.name": name})
+		remove(t, name)
+	})
 
 	td, took := eventually(t, name, 4*time.Minute, "a refutation", func(td v1alpha1.TauDaemon) bool {
 		return condition(td, v1alpha1.ConditionSpecsProven).Status == metav1.ConditionFalse

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
@@ -74,6 +75,7 @@ func (s *survivor) begin(edits ...string) {
 	s.await("eth", "a position", holds("2"))
 	s.snapshot = filepath.Join(s.TempDir(), "snapshot")
 	s.whileDown(func() { shell(s.T, "cp", "-a", ledgers(s.T, s.namespace, "eth"), s.snapshot) })
+	s.resumeAfterRepair("eth")
 	s.await("eth", "the position after a restart", holds("2"))
 	s.sell.Store(true)
 	s.await("eth", "a sale", holds("0"))
@@ -86,10 +88,10 @@ func (s *survivor) begin(edits ...string) {
 	s.orders = s.Orders()
 }
 
+// whileDown leaves the agent halted.
 func (s *survivor) whileDown(do func()) {
 	s.Helper()
-	s.kubectl(`patch taudaemon eth --type=merge -p '{"spec":{"suspend":true}}'`)
-	until(s.T, time.Minute, "the pod to end", func() bool { return !s.has("eth-taud-0", &corev1.Pod{}) }, nil)
+	s.stopForRepair("eth")
 	do()
 	s.kubectl(`patch taudaemon eth --type=merge -p '{"spec":{"suspend":false}}'`)
 }
@@ -106,7 +108,7 @@ func (s *survivor) deleteVolume() {
 	s.kubectl("delete pvc/eth-taud pod/eth-taud-0 --wait=false")
 }
 
-// recreate deletes the resource once the RiskPolicy has its books, calls between, and applies it again.
+// recreate removes the resource by force once the RiskPolicy has its books, calls between, and applies it again.
 func (s *survivor) recreate(between func(), edits ...string) {
 	s.Helper()
 	until(s.T, 3*time.Minute, "the books in the RiskPolicy", func() bool {
@@ -115,7 +117,7 @@ func (s *survivor) recreate(between func(), edits ...string) {
 		books := policy.Status.Agents[0].Books
 		return books != nil && strings.Contains(books.Text, s.before.ExchangeStop.OrderID)
 	}, nil)
-	s.kubectl("delete taudaemon eth --timeout=60s")
+	abandon(s.T, client.InNamespace(s.namespace))
 	until(s.T, 2*time.Minute, "the pod and the Lease to go", func() bool {
 		return !s.has("eth-taud-0", &corev1.Pod{}) && !s.has("eth-taud", &coordinationv1.Lease{})
 	}, nil)
@@ -137,15 +139,11 @@ const deleteAndRecover = "delete the volume claim and the pod, and run kubectl t
 // recovers runs the command that the status advises, and expects a paused agent that a resume lets run.
 func (s *survivor) recovers() {
 	s.Helper()
-	plugin, err := filepath.Abs(filepath.Join(root, "bin/kubectl-tau"))
-	if err != nil {
-		s.Fatal(err)
-	}
-	s.T.Log(s.run(plugin + " recover eth --wait=3m"))
+	s.plugin("recover eth --wait=3m")
 	s.await("eth", "a pause with the position", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.State == v1alpha1.StatePaused && td.Status.Position.Quantity == "2"
 	})
-	s.run(plugin + " resume eth")
+	s.plugin("resume eth")
 	s.continues()
 }
 
@@ -216,6 +214,7 @@ func TestEveryWayToLoseALedgerHasAWayOut(t *testing.T) {
 		"older-archived": func(s *survivor) {
 			s.begin(withArchive...)
 			s.whileDown(s.putSnapshotBack)
+			s.resumeAfterRepair("eth")
 			want := s.before.Ledger.Origin
 			if got := s.continues().Status.Ledger.Origin; got != want {
 				s.Errorf("expected the origin %s, found %s", want, got)

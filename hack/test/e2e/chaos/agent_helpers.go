@@ -210,7 +210,7 @@ func (a *agent) gather(e *evidence) error {
 		}
 	}
 	for _, disk := range append([]string{a.folder(1), a.folder(2)}, a.otherDisks...) {
-		dir := filepath.Join(disk, "ledger", "live-ETH-USD")
+		dir := liveLedger(disk)
 		// After a partition, the old daemon may restore from the archive before its pod is gone. It then
 		// sets its own records aside.
 		setAside, _ := filepath.Glob(filepath.Join(dir, "damaged-*")) // The pattern is valid.

@@ -117,8 +117,11 @@ func (a *agent) currentLedger(ctx context.Context) string {
 	if d == nil {
 		return ""
 	}
-	return filepath.Join(a.disks(ctx)[strings.TrimSuffix(d.Pod, "-0")], "ledger", "live-ETH-USD")
+	return liveLedger(a.disks(ctx)[strings.TrimSuffix(d.Pod, "-0")])
 }
+
+// liveLedger returns the folder of an agent's ledger on a volume.
+func liveLedger(disk string) string { return filepath.Join(disk, "ledger", "live-ETH-USD") }
 
 // leavesClaims waits until the agent has n claims and one daemon's pod, and its status shows any kept claim.
 func leavesClaims(n int) action {
@@ -234,5 +237,5 @@ func revertArchive(a *agent, ctx context.Context) error {
 }
 
 func recreate(a *agent, ctx context.Context) error {
-	return all((*agent).archived, remove(metav1.DeletePropagationBackground), sleep(10*time.Second), makeAgain)(a, ctx)
+	return all((*agent).archived, (*agent).remove, sleep(10*time.Second), makeAgain)(a, ctx)
 }

@@ -145,8 +145,6 @@ var groups = []group{
 				do: all((*agent).holds, remove(metav1.DeletePropagationBackground))},
 			{name: "the resource is deleted in the foreground", flatten: true, ends: sold,
 				do: all((*agent).holds, remove(metav1.DeletePropagationForeground))},
-			{name: "the resource is deleted, and its children stay", few: true, flatten: true, ends: sold,
-				do: all((*agent).holds, remove(metav1.DeletePropagationOrphan))},
 			{name: "the resource is deleted in the background, and the exchange is away", flatten: true, ends: sold,
 				do: all((*agent).holds, exchangeAway(6*time.Second, remove(metav1.DeletePropagationBackground)))},
 			{
@@ -156,10 +154,6 @@ var groups = []group{
 				ends:    sold,
 				do:      all((*agent).holds, exchangeAway(6*time.Second, remove(metav1.DeletePropagationForeground))),
 			},
-			{name: "the resource is deleted, its children stay, and the exchange is away", flatten: true, ends: sold,
-				do: all((*agent).holds, exchangeAway(6*time.Second, remove(metav1.DeletePropagationOrphan)))},
-			{name: "the resource is deleted, its children stay, and it is made again",
-				do: all((*agent).holds, remove(metav1.DeletePropagationOrphan), sleep(10*time.Second), makeAgain)},
 		},
 	}, {
 		name: "etcd is frozen", lasts: longerThanTheLease,
@@ -197,8 +191,6 @@ var groups = []group{
 				do: all((*agent).holds, remove(metav1.DeletePropagationBackground))},
 			{name: "the resource is deleted in the foreground", flatten: true, ends: sold,
 				do: all((*agent).holds, remove(metav1.DeletePropagationForeground))},
-			{name: "the resource is deleted, and its children stay", flatten: true, ends: sold,
-				do: all((*agent).holds, remove(metav1.DeletePropagationOrphan))},
 		},
 	}, {
 		name: "node 2 has no power", lasts: longerThanTheLease,
@@ -211,6 +203,14 @@ var groups = []group{
 				first: mistypeArchive, do: failsOver, last: all(revertArchive, leavesClaims(2))}),
 			movable(round{name: "a standby obeys a flatten", do: all(flatten, awaitSale), last: leavesClaims(2)}),
 			movable(round{name: "a standby sells for a sole guard", noStop: true, do: all(crash, awaitSale)}),
+			movable(round{name: "a standby sells for a deleted agent", few: true, ends: sold,
+				first: all(remove(metav1.DeletePropagationForeground), waitsIn(v1alpha1.StateDeleting)),
+				do:    sellsAfterAJump, last: goesAway}),
+			movable(round{name: "a standby sells for an agent that is deleted meanwhile", ends: sold,
+				do: all(remove(metav1.DeletePropagationBackground), sellsAfterAJump), last: goesAway}),
+			movable(round{name: "a standby sells for a suspended agent", ends: sold,
+				first: all(suspend, waitsIn(v1alpha1.StatePaused)),
+				do:    sellsAfterAJump, last: waitsIn(v1alpha1.StateSuspended)}),
 			movable(round{name: "a standby waits for the store, and books a sale", ends: books,
 				first: all(storeDown(true), sells),
 				do:    all(sleep(longerThanTheLease), storeDown(false), restoresItself),
@@ -424,10 +424,10 @@ func (a *agent) drain(ctx context.Context) error {
 
 func makeAgain(a *agent, ctx context.Context) error { return a.create(ctx, a.name, "Keep") }
 
-// passAccount deletes the resource and its pod while the process lives on, and makes another
+// passAccount removes the resource and its pod by force while the process lives on, and makes another
 // resource that names the same account.
 func passAccount(a *agent, ctx context.Context) error {
-	if err := remove(metav1.DeletePropagationBackground)(a, ctx); err != nil {
+	if err := a.remove(ctx); err != nil {
 		return err
 	}
 	if err := a.replacePod(ctx); err != nil {

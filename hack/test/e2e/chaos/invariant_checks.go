@@ -54,7 +54,7 @@ type ending int
 const (
 	// resumes: a daemon guards the position again.
 	resumes ending = iota
-	// sold: the resource is deleted, and its position is sold.
+	// sold: the resource is deleted or suspended, and its position is sold.
 	sold
 	// halts: the old daemon traded on while its successor's ledger was already copied or created.
 	// The successor cannot know the position, so it may halt, and leave that to the exchange stop.
