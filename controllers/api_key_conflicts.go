@@ -43,7 +43,11 @@ func (r *TauDaemonReconciler) observeAPIKey(ctx context.Context, o *plan.Observe
 	has := td.Status.APIKeyID == id || claims.of[td.UID] == id
 	for i := range users {
 		if other := &users[i]; other.UID != td.UID && (!has || older(other, td)) {
-			o.APIKey.User = fmt.Sprintf("TauDaemon %s/%s", other.Namespace, other.Name)
+			o.APIKey.User = nameUser(ctx, o, other)
+			if desired.OnWallet(td) { // it has no other key to wait for
+				o.AccountUser = o.APIKey.User
+				o.APIKey = plan.APIKey{}
+			}
 			delete(claims.of, td.UID)
 			return nil
 		}

@@ -38,10 +38,10 @@ const (
 // childOf selects the ConfigMaps, volume claims or StatefulSets with the label of an agent of that name.
 func childOf(name string) indexKey { return indexKey(name) }
 
-// onAccount selects the agents or the Leases of the venue account with that digest.
+// onAccount selects the agents, the Leases, or the volume claims with losses, of the venue account with that digest.
 func onAccount(digest string) indexKey { return indexKey("account " + digest) }
 
-// withAPIKey selects the agents that have that status.internal.apiKeyID.
+// withAPIKey selects the agents that have that status.internal.apiKeyID, or the volume claims with losses on it.
 func withAPIKey(id string) indexKey { return indexKey("key " + id) }
 
 // withUID selects the agent with that UID.
@@ -62,6 +62,15 @@ func indexKeys(obj client.Object) []string {
 		}
 		if hasSlot {
 			keys = append(keys, string(updating))
+		}
+		return keys
+	case *corev1.PersistentVolumeClaim:
+		keys := []string{string(childOf(obj.Labels[desired.LabelName]))}
+		for _, note := range desired.LossNotesOf(obj) {
+			keys = append(keys, string(onAccount(note.Account)))
+			if note.Key != "" {
+				keys = append(keys, string(withAPIKey(note.Key)))
+			}
 		}
 		return keys
 	case *coordinationv1.Lease:

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/status"
@@ -95,6 +96,29 @@ func (a *applier) prepareTemplate(ctx context.Context) status.Result {
 	}
 	done := a.configMaps(ctx)
 	done.Failures.Template = done.Err != nil
+	return done
+}
+
+// adoptApproved becomes the owner of the approved template's ConfigMaps. While an update waits, no other step
+// applies them, and the garbage collector would delete one that was restored with an earlier owner.
+func (a *applier) adoptApproved(ctx context.Context) (done status.Result) {
+	o := a.observed
+	if o.Applied == nil {
+		return done
+	}
+	for _, name := range []string{o.Applied.ConfigMap, o.Applied.Script} {
+		cm := o.ConfigMap(name)
+		if cm == nil || ownership(o.TauDaemon, cm) == ours {
+			continue
+		}
+		owned := cm.DeepCopy()
+		owned.OwnerReferences = []metav1.OwnerReference{
+			*metav1.NewControllerRef(o.TauDaemon, v1alpha1.GroupVersion.WithKind("TauDaemon")),
+		}
+		err := a.Client.Patch(ctx, owned, client.MergeFrom(cm), client.FieldOwner(FieldOwner),
+			client.DisableReadYourWritesConsistency)
+		done = status.Join(done, wrote(client.IgnoreNotFound(err), "take over ConfigMap %s", name))
+	}
 	return done
 }
 

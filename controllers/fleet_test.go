@@ -2,17 +2,19 @@ package controllers
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/rest"
+	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -113,37 +115,39 @@ func TestSlowOperatorLosesNoProof(t *testing.T) {
 
 func TestAccountGoesToOneOfManyAgentsAcrossLeaders(t *testing.T) {
 	t.Parallel()
-	f := newFleet(t, 20)
-	var created atomic.Int64
-	// Each leader sees half of the agents arrive. Within one second, each counts as older than all before.
-	for half := range 2 {
-		t.Run("leader", func(t *testing.T) {
-			startManager(t, f)
-			var creating sync.WaitGroup
-			for range f.n / 2 {
-				creating.Go(func() {
-					td := (&world{t: t, ns: f.ns}).manifest()
-					td.Name = f.name(99 - int(created.Add(1)))
-					onUniswap("0x" + strings.Repeat("c4", 20))(&td.Spec)
-					if err := f.c.Create(f.ctx, td); err != nil {
-						t.Error(err)
-					}
-				})
-			}
-			creating.Wait()
-			f.eventually("the statuses", func(ctx context.Context) (bool, error) {
-				all := &v1alpha1.TauDaemonList{}
-				err := f.c.List(ctx, all, client.InNamespace(f.ns))
-				pending := slices.ContainsFunc(all.Items, func(td v1alpha1.TauDaemon) bool {
-					return td.Status.State == ""
-				})
-				return half == 0 && len(accountLeases(f)) > 0 || !pending, err // the first leader ends at work
-			})
+	f := newFleet(t, 6)
+	w := &world{t: t, ctx: f.ctx, c: f.c, ns: f.ns, book: f.book, clock: clocktesting.NewFakePassiveClock(time.Now())}
+	sets := &appsv1.StatefulSetList{}
+	t.Run("the first leader starts all of them", func(t *testing.T) {
+		startManager(t, f)
+		for i := range f.n {
+			td := w.manifest()
+			td.Name = f.name(i)
+			onWallet(&td.Spec)
+			f.must(f.c.Create(f.ctx, td))
+		}
+		f.eventually("the StatefulSets", func(ctx context.Context) (bool, error) {
+			err := f.c.List(ctx, sets, client.InNamespace(f.ns))
+			return len(sets.Items) == f.n, err
 		})
+	})
+	for i := range sets.Items {
+		r := w.goodReport(bootPod(t, f.ctx, f.c, &sets.Items[i]))
+		encoded, err := json.Marshal(r)
+		f.must(err)
+		lease := &coordinationv1.Lease{}
+		f.must(f.c.Get(f.ctx, client.ObjectKeyFromObject(&sets.Items[i]), lease))
+		lease.Annotations[v1alpha1.AnnotationReport] = string(encoded)
+		lease.Spec.HolderIdentity = new(r.PodUID + "/" + r.BootID)
+		f.must(f.c.Update(f.ctx, lease))
 	}
-	if leases := accountLeases(f); len(leases) != 1 {
-		t.Errorf("expected one Lease of the account, found %d", len(leases))
-	}
+	startManager(t, f) // Its workers find all reports at once.
+	f.eventually("all but one agent to be stopped", func(ctx context.Context) (bool, error) {
+		err := f.c.List(ctx, sets, client.InNamespace(f.ns))
+		running := slices.DeleteFunc(sets.Items, func(set appsv1.StatefulSet) bool { return *set.Spec.Replicas == 0 })
+		leases := accountLeases(f)
+		return len(running) == 1 && len(leases) == 1 && desired.Cleared(&leases[0]), err
+	})
 }
 
 func accountLeases(f *fleet) []coordinationv1.Lease {

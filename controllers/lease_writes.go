@@ -30,8 +30,7 @@ func (a *applier) resetLease(ctx context.Context) status.Result {
 	patch := map[string]any{"metadata": map[string]any{"uid": lease.UID,
 		"annotations": map[string]any{v1alpha1.AnnotationReport: nil, v1alpha1.AnnotationKeyDigest: nil}}}
 	if desired.ModeOf(a.plan.Template.Ledger) == v1alpha1.ModeLive {
-		longest := a.accounts.note(desired.AccountDigest(a.observed.TauDaemon),
-			desired.LeaseDuration(a.observed.TauDaemon))
+		longest := a.accounts.wait(a.observed.TauDaemon)
 		patch["metadata"].(map[string]any)["annotations"].(map[string]any)[v1alpha1.AnnotationReleased] = nil
 		patch["spec"] = map[string]any{"leaseDurationSeconds": int32(math.Ceil(longest.Seconds()))}
 	}
@@ -45,8 +44,8 @@ func (a *applier) resetLease(ctx context.Context) status.Result {
 	return done
 }
 
-// ensureLease creates the Lease, or adopts an orphaned one. It does neither if another resource claimed
-// the same venue account first; the next reconcile then stops this agent.
+// ensureLease creates the Lease, or adopts an orphaned one. It does neither if another resource has
+// the same venue account; the next reconcile then stops this agent.
 func (a *applier) ensureLease(ctx context.Context) (done status.Result) {
 	td := a.observed.TauDaemon
 	if a.observed.HasLease() || a.observed.AccountUser != "" || a.notOurs("Lease", desired.ChildName(td.Name)) {
@@ -56,10 +55,10 @@ func (a *applier) ensureLease(ctx context.Context) (done status.Result) {
 	longest := desired.LeaseDuration(td)
 	if account != "" {
 		defer a.accounts.lock(account)()
-		if user, err := a.accountUser(ctx, td); err != nil || user != "" {
+		if user, err := a.accountUser(ctx, a.observed); err != nil || user != nil {
 			return failed(err)
 		}
-		longest = a.accounts.note(account, longest)
+		longest = a.accounts.wait(td)
 	}
 	lease := a.observed.Lease
 	if lease == nil {
@@ -88,11 +87,11 @@ func (a *applier) applyCommands(ctx context.Context) status.Result {
 	}
 	if account != "" && !a.observed.HasAccount(account) {
 		defer a.accounts.lock(account)()
-		user, err := a.accountUser(ctx, a.observed.TauDaemon)
+		user, err := a.accountUser(ctx, a.observed)
 		if err != nil {
 			return failed(err)
 		}
-		if user != "" {
+		if user != nil {
 			account = "" // the next reconcile reports AccountInUse
 		}
 	}

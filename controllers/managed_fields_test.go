@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -53,7 +54,7 @@ func (w *world) expectKey(usedBy *world) {
 	if usedBy == nil {
 		w.expectNo(v1alpha1.ConditionStalled)
 	} else {
-		w.expectInUse("TauDaemon " + usedBy.ns + "/" + agentName)
+		w.expectInUse(plan.OtherNamespace)
 	}
 }
 
@@ -123,7 +124,7 @@ func TestRestoredCopyNeverTradesNextToItsOriginalLong(t *testing.T) {
 	restored.restartOperator()
 	restored.expectKey(original)
 
-	original.must(original.c.Delete(original.ctx, original.resource()))
+	original.vanish(original.resource())
 	restored.expectKey(nil)
 }
 

@@ -57,7 +57,7 @@ func (r *TauDaemonReconciler) observeRolloutSlot(ctx context.Context, o *plan.Ob
 		return fmt.Errorf("list TauDaemons for the rollout: %w", err)
 	}
 	if full {
-		o.NoSlot = cmp.Or(pausedBy(key, all.Items), noFreeSlot(all.Items))
+		o.NoSlot = cmp.Or(pausedBy(key, all.Items), noFreeSlot(key, all.Items))
 	} else {
 		o.NoSlot = r.slots.acquire(key, all.Items)
 	}
@@ -66,7 +66,7 @@ func (r *TauDaemonReconciler) observeRolloutSlot(ctx context.Context, o *plan.Ob
 
 // noFreeSlot returns why an agent waits while all slots are taken. It names the first of the agents that keep
 // their slots for a fault, in an order that does not change between reconciles.
-func noFreeSlot(all []v1alpha1.TauDaemon) *plan.Cause {
+func noFreeSlot(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Cause {
 	message := fmt.Sprintf("the update to a new version of the daemon waits its turn; %d agents update at a time",
 		plan.AgentsAtOnce)
 	var first *v1alpha1.TauDaemon
@@ -79,10 +79,22 @@ func noFreeSlot(all []v1alpha1.TauDaemon) *plan.Cause {
 		}
 	}
 	if first != nil {
-		message += fmt.Sprintf(". TauDaemon %s keeps its slot, because it has had the problem %s since its update. "+
-			"%s. %s", name(first), first.Status.Rollout.WaitsFor, plan.RollBack, plan.PassOver(first))
+		who, passOver := describeBlocker(key, first)
+		message += fmt.Sprintf(". One slot is kept by %s, because it has had the problem %s since its update. %s. %s",
+			who, first.Status.Rollout.WaitsFor, plan.RollBack, passOver)
 	}
 	return &plan.Cause{Reason: plan.ReasonWaitingForRolloutSlot, Message: message}
+}
+
+// describeBlocker returns what the status of the agent key may call another one that holds the rollout up,
+// and how an administrator passes over it. An agent in another namespace may be another tenant's.
+func describeBlocker(key types.NamespacedName, blocker *v1alpha1.TauDaemon) (who, passOver string) {
+	if blocker.Namespace == key.Namespace {
+		return "TauDaemon " + client.ObjectKeyFromObject(blocker).String(), plan.PassOver(blocker)
+	}
+	return plan.OtherNamespace, "An administrator can find that agent with kubectl get taudaemons -A -o " +
+		"custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,ROLLOUT:.status.rollout.phase, " +
+		"and its condition UpToDate says how to pass over it"
 }
 
 // takenByOthers reports whether this operator has given all slots to other agents.
@@ -104,10 +116,11 @@ func pausedBy(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Cause {
 	for i := range all {
 		other := client.ObjectKeyFromObject(&all[i])
 		if _, failed := showsSlot(&all[i]); failed && other != key {
+			who, passOver := describeBlocker(key, &all[i])
 			return &plan.Cause{
 				Reason: plan.ReasonUpdateStopped,
-				Message: fmt.Sprintf("the update to a new version of the daemon is paused, because TauDaemon %s "+
-					"became unhealthy on that version. %s. %s", other, plan.RollBack, plan.PassOver(&all[i])),
+				Message: fmt.Sprintf("the update to a new version of the daemon is paused, because %s "+
+					"became unhealthy on that version. %s. %s", who, plan.RollBack, passOver),
 			}
 		}
 	}
@@ -133,7 +146,7 @@ func (u *rolloutSlots) acquire(key types.NamespacedName, all []v1alpha1.TauDaemo
 	}
 	delete(others, key)
 	if len(others) >= plan.AgentsAtOnce {
-		return noFreeSlot(all)
+		return noFreeSlot(key, all)
 	}
 	if u.of == nil {
 		u.of = map[types.NamespacedName]bool{}

@@ -51,23 +51,21 @@ func (w *world) expectInUse(by string) {
 	}
 }
 
-func TestOlderResourceKeepsAVenueAccountAcrossNamespacesLong(t *testing.T) {
+func TestRunningAgentKeepsItsVenueAccountAcrossNamespacesLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	account := "0x" + strings.Repeat("aB", 20)
 	first := newWorld(t)
 	first.running(onUniswap(account))
 	second := first.neighbour()
-	// Creation times count whole seconds, and the second resource must be the younger one.
-	<-time.After(time.Until(first.resource().CreationTimestamp.Add(time.Second)))
 	second.create(onUniswap(strings.ToLower(account)))
 	for range 2 {
 		wrote := second.pass()
-		if slices.ContainsFunc(wrote, func(w string) bool { return w != "patch status TauDaemon" }) {
+		if slices.ContainsFunc(wrote, func(w string) bool { return !strings.HasSuffix(w, " TauDaemon") }) {
 			t.Errorf("expected nothing made for the second resource, found %v", wrote)
 		}
 	}
-	second.expectInUse("TauDaemon " + first.ns + "/" + agentName)
+	second.expectInUse(plan.OtherNamespace)
 	if wrote := first.pass(); len(wrote) != 0 {
 		t.Errorf("expected the first left alone, found %v", wrote)
 	}
@@ -75,12 +73,12 @@ func TestOlderResourceKeepsAVenueAccountAcrossNamespacesLong(t *testing.T) {
 
 	second.restartOperator()
 	second.pass()
-	second.expectInUse("TauDaemon " + first.ns + "/" + agentName)
+	second.expectInUse(plan.OtherNamespace)
 
-	first.must(first.c.Delete(first.ctx, first.resource()))
+	first.vanish(first.resource())
 	second.later(plan.TakenRetry)
 	second.pass()
-	second.expectInUse("Lease " + first.ns + "/" + desired.ChildName(agentName))
+	second.expectInUse(plan.OtherNamespace)
 	result, err := second.r.Reconcile(second.ctx, ctrlRequest(second))
 	second.must(err)
 	if result.RequeueAfter != plan.TakenRetry {
@@ -165,17 +163,18 @@ func TestTwoKrakenAgentsOfOneSecretAreOneAccount(t *testing.T) {
 	plantest.OnKraken("kraken")(&td.Spec)
 	td.Spec.Market = "BTC/USD" // another market of the same account is still the same account
 	w.must(w.c.Create(w.ctx, td))
-	user, err := w.r.accountUser(w.ctx, td)
-	w.must(err)
-	if want := "TauDaemon " + w.ns + "/" + agentName; user != want {
-		t.Errorf("expected %q, found %q", want, user)
+	userOf := func(td *v1alpha1.TauDaemon) string {
+		o := &plan.Observed{TauDaemon: td}
+		w.must(w.r.observeAccount(w.ctx, o))
+		return o.AccountUser
+	}
+	if got, want := userOf(td), "TauDaemon "+agentName; got != want {
+		t.Errorf("expected %q, found %q", want, got)
 	}
 	other := w.neighbour() // in another namespace it is another Secret
 	other.create(plantest.OnKraken("kraken"))
-	user, err = w.r.accountUser(w.ctx, other.resource())
-	w.must(err)
-	if user != "" {
-		t.Errorf("expected a free account, found it used by %q", user)
+	if got := userOf(other.resource()); got != "" {
+		t.Errorf("expected a free account, found it used by %q", got)
 	}
 }
 
@@ -205,7 +204,7 @@ func TestNewLeaseNamesTheLongestDurationOfTheAccount(t *testing.T) {
 		onUniswap(account)(s)
 		s.Lease.Duration = "400s"
 	})
-	first.must(first.c.Delete(first.ctx, first.resource()))
+	first.vanish(first.resource())
 	first.must(first.c.Delete(first.ctx, first.lease()))
 	// The first daemon may be cut off, and act for 400 s. The second one waits for what its Lease
 	// says.

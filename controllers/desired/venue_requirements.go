@@ -25,6 +25,8 @@ type venueNeeds struct {
 	confirmation time.Duration
 	// memory is added to the daemon's limit, in bytes.
 	memory int64
+	// wallet is true if the account is a public address, whose daemon publishes no digest of its key.
+	wallet bool
 }
 
 // venueOf returns the venue that mode Live trades on, or nil if the spec names none.
@@ -48,6 +50,9 @@ func needsOf(s *v1alpha1.TauDaemonSpec) venueNeeds {
 
 // ConfirmationTime returns the time until a sell is final at the agent's venue.
 func ConfirmationTime(td *v1alpha1.TauDaemon) time.Duration { return needsOf(&td.Spec).confirmation }
+
+// OnWallet reports whether the agent's Account is a wallet.
+func OnWallet(td *v1alpha1.TauDaemon) bool { return Account(td) != "" && needsOf(&td.Spec).wallet }
 
 // Account names the venue account that the resource trades on, or returns "" for paper trading. Two
 // Live resources on one account would each mistake the other's balances and orders for their own.

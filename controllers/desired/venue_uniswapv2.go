@@ -32,5 +32,5 @@ func (u uniswapV2) addSecrets(to secretKeys) error {
 }
 
 func (u uniswapV2) needs() venueNeeds {
-	return venueNeeds{confirmation: time.Duration(u.Confirmations) * blockTime, memory: keystoreMemory}
+	return venueNeeds{confirmation: time.Duration(u.Confirmations) * blockTime, memory: keystoreMemory, wallet: true}
 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 
@@ -10,7 +11,7 @@ import (
 )
 
 // This file holds the rules for one API key in two Secrets, as after a namespace was restored next
-// to its original. A wallet needs none of them, because its address is in the spec.
+// to its original. A wallet gets only the record of rule 2, once its daemon runs: see account_conflicts.go.
 //
 //  1. A Live daemon publishes a digest of its API key on its Lease. Before its first call to the
 //     exchange, it waits until the operator has cleared that Lease.
@@ -41,16 +42,23 @@ func (k APIKey) Claimed() string {
 }
 
 // APIKeyID returns the ID of the key that the agent's daemon uses, or "". It is a hash of the key
-// digest on the Lease, so that a reader of the status cannot forge that digest.
+// digest on the Lease, so that a reader of the status cannot forge that digest. The ID of a wallet is its
+// account's digest. Call ObserveHead first.
 func (o *Observed) APIKeyID() string {
 	td := o.TauDaemon
-	if o.mode() != v1alpha1.ModeLive || desired.Account(td) == "" {
+	if o.mode() != v1alpha1.ModeLive || desired.Account(td) == "" || o.AccountUser != "" {
 		return ""
+	}
+	if td.Spec.Suspend && o.Pod == nil && o.neverTicked() && !desired.HadLedgerOn(o.Claim, desired.AccountDigest(td)) {
+		return "" // it has nothing on the account, and can't use it
 	}
 	// A resource that is being deleted claims no new API key. Otherwise a restored copy, deleted
 	// together with its original, could get the key and sell the original's position.
 	deleted := !td.DeletionTimestamp.IsZero() && td.Status.APIKeyID == ""
-	if o.Lease == nil || o.Lease.Annotations[v1alpha1.AnnotationKeyDigest] == "" || deleted {
+	if desired.OnWallet(td) && o.showsWalletKey() && !deleted {
+		return desired.AccountDigest(td)
+	}
+	if desired.OnWallet(td) || o.Lease == nil || o.Lease.Annotations[v1alpha1.AnnotationKeyDigest] == "" || deleted {
 		return td.Status.APIKeyID
 	}
 	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(o.Lease.Annotations[v1alpha1.AnnotationKeyDigest])))
@@ -63,7 +71,8 @@ func decideAPIKey(o *Observed, p *Plan) {
 	case o.APIKey.User != "":
 		p.Commands.Halt = clip.Bytes("the API key is in use by "+o.APIKey.User, longestHalt)
 		p.Stalled = &Cause{v1alpha1.ReasonAccountInUse, p.Commands.Halt + ", so this agent neither buys nor sells. " +
-			"If it is a restored copy, delete it or its original. Otherwise put an API key of its own into its Secret"}
+			cmp.Or(o.predecessorAdvice(), "If it is a restored copy, delete it or its original. Otherwise put an "+
+				"API key of its own into its Secret")}
 	case o.APIKey.ID != "" && o.Lease != nil:
 		p.Commands.ClearedLease = v1alpha1.Clearance(o.Lease.UID, o.Lease.Annotations[v1alpha1.AnnotationKeyDigest])
 	}

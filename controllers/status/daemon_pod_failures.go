@@ -2,6 +2,9 @@ package status
 
 import (
 	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -67,6 +70,9 @@ func unboundClaim(o *plan.Observed) (advice string) {
 	if o.Pod == nil || o.Pod.Spec.NodeName != "" || o.Claim == nil || o.Claim.Status.Phase != corev1.ClaimPending {
 		return ""
 	}
+	if !mayWaitForClaim(o.Pod, o.Claim.Name) {
+		return ""
+	}
 	volume := &o.TauDaemon.Spec.Ledger.Volume
 	switch {
 	case volume.StorageClassName != nil:
@@ -85,6 +91,23 @@ func unboundClaim(o *plan.Observed) (advice string) {
 	}
 	return advice
 }
+
+// mayWaitForClaim reports whether the scheduler may be waiting for that claim. With a class that waits for
+// its first consumer, a claim is Pending for as long as anything else keeps the pod from a node. If the
+// scheduler has given no reason, it may be waiting for the provisioner.
+func mayWaitForClaim(pod *corev1.Pod, claim string) bool {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {
+			return strings.Contains(c.Message, strconv.Quote(claim)) || unprovisioned.MatchString(c.Message)
+		}
+	}
+	return true
+}
+
+// unprovisioned matches the messages of the scheduler's plugin VolumeBinding about a claim without a volume.
+// They do not name the claim.
+var unprovisioned = regexp.MustCompile(
+	`unbound immediate PersistentVolumeClaims|didn't find available persistent volumes|binding volumes`)
 
 // strandedClaim returns advice for a pod that may be waiting for its volume's node, and "" otherwise.
 // That node still exists, or the operator may not look it up.

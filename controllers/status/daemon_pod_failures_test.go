@@ -99,16 +99,31 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 }
 
 func TestUnboundClaimNamesTheAccessMode(t *testing.T) {
+	scheduler := func(message string) func(*scene) {
+		return func(s *scene) {
+			s.Claim.Name = "eth-usd-taud"
+			s.Pod.Status.Conditions = []corev1.PodCondition{
+				{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: message},
+			}
+		}
+	}
 	for name, c := range map[string]struct {
 		given func(*scene)
 		want  bool
 	}{
-		"no class":          {func(*scene) {}, true},
-		"the default class": {func(s *scene) { s.Claim.Spec.StorageClassName = new("standard") }, true},
-		"a class by name":   {func(s *scene) { s.TD.Spec.Ledger.Volume.StorageClassName = new("fast") }, true},
-		"a bound claim":     {func(s *scene) { s.Claim.Status.Phase = corev1.ClaimBound }, false},
-		"ReadWriteOnce":     {func(s *scene) { s.TD.Spec.Ledger.Volume.AccessMode = corev1.ReadWriteOnce }, false},
-		"it has run before": {func(s *scene) { s.TD.Status.Ledger = &v1alpha1.LedgerReport{} }, false},
+		"another claim":      {scheduler(`0/3 nodes are available: persistentvolumeclaim "typo" not found.`), false},
+		"no room":            {scheduler("0/3 nodes are available: 3 Insufficient memory."), false},
+		"a taint":            {scheduler("0/1 nodes are available: 1 node(s) had untolerated taint {a: b}."), false},
+		"unbound":            {scheduler("0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims."), true},
+		"no volume":          {scheduler("3 node(s) didn't find available persistent volumes to bind."), true},
+		"no provisioner":     {scheduler(`running PreBind plugin "VolumeBinding": binding volumes: timed out`), true},
+		"the ledger's claim": {scheduler(`provisioning failed for PVC "eth-usd-taud"`), true},
+		"no class":           {func(*scene) {}, true},
+		"the default class":  {func(s *scene) { s.Claim.Spec.StorageClassName = new("standard") }, true},
+		"a class by name":    {func(s *scene) { s.TD.Spec.Ledger.Volume.StorageClassName = new("fast") }, true},
+		"a bound claim":      {func(s *scene) { s.Claim.Status.Phase = corev1.ClaimBound }, false},
+		"ReadWriteOnce":      {func(s *scene) { s.TD.Spec.Ledger.Volume.AccessMode = corev1.ReadWriteOnce }, false},
+		"it has run before":  {func(s *scene) { s.TD.Status.Ledger = &v1alpha1.LedgerReport{} }, false},
 	} {
 		s := plantest.New(t)
 		s.TD.Status.Ledger = nil
