@@ -1,5 +1,6 @@
 # Commit 1. The pod uses your agents' image, and retries until the agent has stopped. A
 # ledger that is on the volume already is kept next to the restored one.
+# A Live agent that holds a position stops only if it is halted, so first run: kubectl tau halt eth-usd
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata: {name: eth-usd}
