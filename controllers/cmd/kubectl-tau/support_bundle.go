@@ -3,6 +3,7 @@ package main
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"errors"
@@ -30,18 +31,21 @@ import (
 const logLines = int64(5000)
 
 func supportBundleCommand(p *plugin) *cobra.Command {
-	return &cobra.Command{
-		Use: "support-bundle NAME", Short: "Write a support bundle, NAME-support.tar.gz; it contains no Secrets",
-		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
+	var operator string
+	command := &cobra.Command{
+		Use:   "support-bundle [NAME]",
+		Short: "Write a support bundle of the operator and an agent, NAME-support.tar.gz; it contains no Secrets",
+		Args:  cobra.MaximumNArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
-			file := args[0] + "-support.tar.gz"
+			name := strings.Join(args, "")
+			file := bundleFolder(name) + ".tar.gz"
 			// The previous bundle is kept until the new one is complete.
 			f, err := os.CreateTemp(".", file+".*")
 			if err != nil {
 				return err
 			}
 			defer func() { _ = os.Remove(f.Name()) }() // after the rename it is gone
-			missing, err := p.supportBundle(c.Context(), args[0], f, time.Now())
+			missing, err := p.supportBundle(c.Context(), name, operator, f, time.Now())
 			if err := errors.Join(err, f.Close(), c.Context().Err()); err != nil {
 				return err
 			}
@@ -51,73 +55,110 @@ func supportBundleCommand(p *plugin) *cobra.Command {
 			for _, m := range missing {
 				_, _ = fmt.Fprintln(c.ErrOrStderr(), "not in the bundle:", m)
 			}
-			_, err = fmt.Fprintf(c.OutOrStdout(),
-				"Wrote %s. It contains positions and URLs, so review it before you share it.\n", file)
+			_, err = fmt.Fprintf(c.OutOrStdout(), "Wrote %s. It contains positions, URLs and the names of other "+
+				"agents, so review it before you share it.\n", file)
 			return err
 		},
 	}
+	command.Flags().StringVar(&operator, "operator-namespace", "",
+		"namespace of the operator (default: the one in an agent's status, or "+defaultOperatorNamespace+")")
+	return command
+}
+
+// bundleFolder returns the folder in the bundle of the agent name, which may be "".
+func bundleFolder(name string) string { return cmp.Or(name, "taudaemon") + "-support" }
+
+// bundle is a support bundle that is being written.
+type bundle struct {
+	archive *tar.Writer
+	folder  string
+	now     time.Time
+	hide    *strings.Replacer
+	// missing is what could not be collected, and err what could not be written.
+	missing []error
+	err     error
+}
+
+// userInfo matches the user and the password in a URL, such as a proxy's.
+var userInfo = regexp.MustCompile(`://[^/\s"']+@`)
+
+// add writes a file without its credentials, or notes the problem for which it is missing.
+func (b *bundle) add(file string, content []byte, problem error) {
+	if problem != nil {
+		b.missing = append(b.missing, fmt.Errorf("%s: %w", file, problem))
+		return
+	}
+	content = userInfo.ReplaceAll([]byte(b.hide.Replace(string(content))), []byte("://HIDDEN@"))
+	header := &tar.Header{Name: b.folder + "/" + file, Mode: 0o600, Size: int64(len(content)), ModTime: b.now}
+	err := b.archive.WriteHeader(header)
+	if err == nil {
+		_, err = b.archive.Write(content)
+	}
+	b.err = errors.Join(b.err, err)
+}
+
+func (b *bundle) addObject(file string, o client.Object, problem error) {
+	o.SetManagedFields(nil)
+	content, err := yaml.Marshal(o)
+	b.add(file, content, errors.Join(problem, err))
 }
 
 // supportBundle writes the archive, and returns what could not be collected. A failing agent may have no
-// pod, and the user may lack permissions.
+// pod, and the user may lack permissions. name and operator, the operator's namespace, may be "".
 func (p *plugin) supportBundle(
-	ctx context.Context, name string, out io.Writer, now time.Time,
+	ctx context.Context, name, operator string, out io.Writer, now time.Time,
 ) (missing []error, err error) {
-	td, err := p.agent(ctx, name)
-	if err != nil {
-		return nil, err
+	packed := gzip.NewWriter(out)
+	b := &bundle{archive: tar.NewWriter(packed), folder: bundleFolder(name), now: now, hide: hideWords(nil)}
+	if name != "" {
+		td, err := p.agent(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		operator = cmp.Or(operator, td.Status.Operator)
+		p.collectAgent(ctx, b, td)
 	}
+	ofOthers := p.collectNamespace(ctx, b)
+	p.collectOperator(ctx, b, cmp.Or(operator, ofOthers, defaultOperatorNamespace))
+	if len(b.missing) > 0 {
+		b.add("missing.txt", []byte(errors.Join(b.missing...).Error()+"\n"), nil)
+	}
+	return b.missing, errors.Join(b.err, b.archive.Close(), packed.Close())
+}
+
+// collectAgent adds the files of one agent, and makes the bundle redact that agent's credentials.
+func (p *plugin) collectAgent(ctx context.Context, b *bundle, td *v1alpha1.TauDaemon) {
+	name := td.Name
 	pod := &corev1.Pod{}
 	noPod := p.client.Get(ctx, podKey(td), pod)
-	hide := redactor(td, pod)
-	packed := gzip.NewWriter(out)
-	archive := tar.NewWriter(packed)
-	add := func(file string, content []byte, problem error) {
-		if problem != nil {
-			missing = append(missing, fmt.Errorf("%s: %w", file, problem))
-			return
-		}
-		content = []byte(hide.Replace(string(content)))
-		header := &tar.Header{Name: name + "-support/" + file, Mode: 0o600, Size: int64(len(content)), ModTime: now}
-		if e := archive.WriteHeader(header); e != nil {
-			err = errors.Join(err, e)
-			return
-		}
-		_, e := archive.Write(content)
-		err = errors.Join(err, e)
+	b.hide = redactor(td, pod)
+	b.addObject("taudaemon.yaml", td, nil)
+	child := func(file string, key client.ObjectKey, o client.Object) {
+		b.addObject(file, o, p.client.Get(ctx, key, o))
 	}
-	object := func(file string, o client.Object, problem error) {
-		o.SetManagedFields(nil)
-		content, e := yaml.Marshal(o)
-		add(file, content, errors.Join(problem, e))
-	}
-
-	object("taudaemon.yaml", td, nil)
-	child := func(file string, key client.ObjectKey, o client.Object) { object(file, o, p.client.Get(ctx, key, o)) }
 	child("statefulset.yaml", setKey(td), &appsv1.StatefulSet{})
 	child("volumeclaim.yaml", setKey(td), &corev1.PersistentVolumeClaim{})
 	lease := client.ObjectKey{Namespace: p.namespace, Name: desired.ChildName(name)}
 	child("lease.yaml", lease, &coordinationv1.Lease{})
-	object("pod.yaml", pod, noPod)
+	b.addObject("pod.yaml", pod, noPod)
 	events, problem := p.events(ctx, name)
-	add("events.txt", events, problem)
+	b.add("events.txt", events, problem)
 	lines := logLines
 	for file, previous := range map[string]bool{"log.txt": false, "log-before.txt": true} {
 		var text bytes.Buffer
 		problem := p.logs(ctx, name,
 			&corev1.PodLogOptions{Container: desired.ContainerName, TailLines: &lines, Previous: previous}, &text)
-		add(file, text.Bytes(), problem)
+		b.add(file, text.Bytes(), problem)
 	}
 	var text bytes.Buffer
 	problem = p.run(ctx, name, &text, io.Discard, "check")
-	add("check.txt", text.Bytes(), problem)
+	b.add("check.txt", text.Bytes(), problem)
 	for file, path := range map[string]string{
 		"status.json": "/statusz", "metrics.txt": "/metrics", "unread-responses.json": "/unread-responses",
 	} {
 		content, problem := p.ask(ctx, name, path)
-		add(file, content, problem)
+		b.add(file, content, problem)
 	}
-	return missing, errors.Join(err, archive.Close(), packed.Close())
 }
 
 // keyLike matches a word that is long enough to be a credential. Such a word appears verbatim in
@@ -153,6 +194,11 @@ func redactor(td *v1alpha1.TauDaemon, pod *corev1.Pod) *strings.Replacer {
 			}
 		}
 	}
+	return hideWords(texts)
+}
+
+// hideWords redacts each word of the texts that is long enough to be a credential.
+func hideWords(texts []string) *strings.Replacer {
 	words := keyLike.FindAllString(strings.Join(texts, " "), -1)
 	slices.SortFunc(words, func(a, b string) int { return len(b) - len(a) }) // one word may be a prefix of another
 	var pairs []string
