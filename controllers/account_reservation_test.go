@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -77,6 +78,15 @@ func TestAgentWithoutTheKeyDoesNotReserveAWalletLong(t *testing.T) {
 			r.Ledger = nil
 			w.report(r)
 		},
+		"with a report that it repeats while it waits for the Lease": func(w *world) {
+			w.create(onWallet)
+			w.settle()
+			r := w.goodReport(w.startPod())
+			r.Ledger = nil
+			encoded, err := json.Marshal(r)
+			w.must(err)
+			w.annotateLease(string(encoded), new("an earlier daemon"))
+		},
 		"with the ledger and the running pod of another wallet": func(w *world) {
 			w.holding(onOtherWallet)
 			w.vanish(w.resource())
@@ -102,6 +112,24 @@ func TestAgentWithoutTheKeyDoesNotReserveAWalletLong(t *testing.T) {
 			owner.expectNo(v1alpha1.ConditionStalled)
 		})
 	}
+}
+
+func TestSuspendedAgentThatNeverRanGivesUpItsAPIKey(t *testing.T) {
+	t.Parallel()
+	first := newWorld(t)
+	first.create(plantest.OnKraken("kraken"))
+	first.settle()
+	first.usesKey("one")
+	first.expectKey(nil)
+	first.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
+	first.settle()
+	second := first.neighbour()
+	second.create(plantest.OnKraken("kraken"))
+	second.settle()
+	second.usesKey("one")
+	second.expectKey(nil)
+	first.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = false })
+	first.expectKey(second)
 }
 
 func TestOnlyOneOfTwoAgentsWithTheKeyEverMayBuy(t *testing.T) {

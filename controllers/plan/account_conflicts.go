@@ -25,11 +25,12 @@ const OtherNamespace = "an agent in another namespace"
 func (o *Observed) accountInUse() bool { return o.AccountUser != "" || o.APIKey.User != "" }
 
 // showsWalletKey reports whether a daemon has shown that it has the key of the wallet in the spec. A daemon
-// compares its key with the address before it runs. An adopted pod may still run on another wallet.
+// compares its key with the address before it takes the Lease to run. Until then it may repeat an earlier
+// daemon's report, and an adopted pod may still run on another wallet.
 func (o *Observed) showsWalletKey() bool {
 	r := o.ReportState.Current()
 	runsSpec := o.Wanted != nil && o.PodDigest() == o.Wanted.Template.Digest
-	return r != nil && r.Phase == v1alpha1.PhaseRunning &&
+	return r != nil && r.Phase == v1alpha1.PhaseRunning && o.ReportState.LeaseHeld &&
 		(runsSpec || desired.HadLedgerOn(o.Claim, desired.AccountDigest(o.TauDaemon)))
 }
 
