@@ -91,6 +91,12 @@ func (e *editor) awaitGone() {
 	e.expectOneBuy()
 }
 
+func (e *editor) awaitNoNamespace() {
+	e.Helper()
+	until(e.T, 3*time.Minute, "the end of the namespace",
+		func() bool { return !e.has(e.namespace, &corev1.Namespace{}) }, nil)
+}
+
 func (e *editor) expectOneBuy() {
 	e.Helper()
 	if buys := e.buys(e.name); len(buys) != 1 {
@@ -146,6 +152,7 @@ func deletedFolder(e *editor) {
 	e.expectSaleAfterAJump()
 	e.awaitGone()
 	deleteOnceAllowed(e.T, "-k", folder)
+	e.awaitNoNamespace()
 }
 
 func deletedNamespace(e *editor) {
@@ -157,6 +164,7 @@ func deletedNamespace(e *editor) {
 	e.expectSaleAfterAJump()
 	e.awaitGone()
 	deleteOnceAllowed(e.T, "namespace", e.namespace)
+	e.awaitNoNamespace()
 }
 
 func suspendedHolder(e *editor) {
@@ -170,6 +178,7 @@ func suspendedHolder(e *editor) {
 	e.expectOneBuy()
 	e.expectBooks(0, 0)
 	deleteOnceAllowed(e.T, "namespace", e.namespace) // an agent that is stopped and flat holds nothing up
+	e.awaitNoNamespace()
 }
 
 // renamed returns the agent's manifest under the name "renamed".

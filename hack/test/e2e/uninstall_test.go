@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
 // TestUninstall ends without an operator and without the CRDs, so only `hack/test/e2e/run install` and
@@ -52,7 +54,10 @@ func removeEverythingAsTheGuideSays(t *testing.T) {
 	m := d.open("eth", "ETH/USD")
 	d.start()
 	m.sell.Store(true)
-	d.await("eth", "the sale", holds("0"))
+	d.await("eth", "the sale", func(td v1alpha1.TauDaemon) bool { return holds("0")(td) && m.Balance("XETH") == 0 })
+	if found := leftovers(t); !strings.Contains(found, "ValidatingAdmissionPolicy /taudaemon-in-use") {
+		t.Fatalf("expected the search to find the admission policy before its removal, found:\n%s", found)
+	}
 
 	guide := uninstallSection.FindString(mustRead(t, filepath.Join(root, "docs/kubernetes/install.md")))
 	for _, block := range shellBlock.FindAllStringSubmatch(guide, -1) {

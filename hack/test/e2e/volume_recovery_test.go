@@ -37,6 +37,8 @@ type survivor struct {
 	// before is the status after the loss, and orders are those at the exchange then.
 	before v1alpha1.TauDaemonStatus
 	orders []krakentest.Order
+	// halted: the user has halted the agent for a repair, and not resumed it.
+	halted bool
 }
 
 // These are edits of the agent's manifest.
@@ -75,7 +77,7 @@ func (s *survivor) begin(edits ...string) {
 	s.await("eth", "a position", holds("2"))
 	s.snapshot = filepath.Join(s.TempDir(), "snapshot")
 	s.whileDown(func() { shell(s.T, "cp", "-a", ledgers(s.T, s.namespace, "eth"), s.snapshot) })
-	s.resumeAfterRepair("eth")
+	s.resume()
 	s.await("eth", "the position after a restart", holds("2"))
 	s.sell.Store(true)
 	s.await("eth", "a sale", holds("0"))
@@ -92,8 +94,15 @@ func (s *survivor) begin(edits ...string) {
 func (s *survivor) whileDown(do func()) {
 	s.Helper()
 	s.stopForRepair("eth")
+	s.halted = true
 	do()
 	s.kubectl(`patch taudaemon eth --type=merge -p '{"spec":{"suspend":false}}'`)
+}
+
+func (s *survivor) resume() {
+	s.Helper()
+	s.resumeAfterRepair("eth")
+	s.halted = false
 }
 
 func (s *survivor) putSnapshotBack() {
@@ -139,6 +148,12 @@ const deleteAndRecover = "delete the volume claim and the pod, and run kubectl t
 // recovers runs the command that the status advises, and expects a paused agent that a resume lets run.
 func (s *survivor) recovers() {
 	s.Helper()
+	if s.halted { // The user's halt outlives the volume, and recover reports it.
+		s.plugin("recover eth --wait=3m 2>&1 | grep 'a user has halted it'")
+		s.resume()
+		s.continues()
+		return
+	}
 	s.plugin("recover eth --wait=3m")
 	s.await("eth", "a pause with the position", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.State == v1alpha1.StatePaused && td.Status.Position.Quantity == "2"
@@ -214,7 +229,7 @@ func TestEveryWayToLoseALedgerHasAWayOut(t *testing.T) {
 		"older-archived": func(s *survivor) {
 			s.begin(withArchive...)
 			s.whileDown(s.putSnapshotBack)
-			s.resumeAfterRepair("eth")
+			s.resume()
 			want := s.before.Ledger.Origin
 			if got := s.continues().Status.Ledger.Origin; got != want {
 				s.Errorf("expected the origin %s, found %s", want, got)
