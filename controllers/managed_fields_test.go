@@ -62,14 +62,14 @@ func TestRestoreWithoutManagedFieldsIsAdopted(t *testing.T) {
 	t.Parallel()
 	original := newWorld(t)
 	original.create(func(s *v1alpha1.TauDaemonSpec) {
-		s.OnStop = v1alpha1.StopFlatten
+		s.LogLevel = "debug"
 		s.Pod.Env = []v1alpha1.EnvVar{{Name: "OLD", Value: "1"}}
 	})
 	original.settle()
 	restored := original.neighbour()
 	original.restoreIn(restored)
 	restored.edit(func(s *v1alpha1.TauDaemonSpec) {
-		s.OnStop = v1alpha1.StopKeep
+		s.LogLevel = "info"
 		s.Pod.Env = nil
 	})
 	restored.settle()
@@ -89,7 +89,7 @@ func TestRestoreWithoutManagedFieldsIsAdopted(t *testing.T) {
 		}
 	}
 	// What the spec no longer asks for must go, although the backup tool wrote it.
-	if c, _ := restored.commands(); c.FlattenIfDeleted {
+	if c, _ := restored.commands(); c.LogLevel != "" {
 		t.Errorf("want the backup's commands withdrawn, got %+v", c)
 	}
 	for _, v := range restored.set().Spec.Template.Spec.Containers[0].Env {

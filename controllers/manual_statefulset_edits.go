@@ -42,7 +42,7 @@ func (a *applier) manualChanges(ctx context.Context) (done status.Result) {
 	if scaledManually(set) && a.observed.LiveReplicas() != a.plan.Replicas {
 		warn(status.EventScaleReverted, "Scale", "StatefulSet %s was scaled by hand, and the operator is undoing "+
 			"that. To stop buying, run kubectl tau pause %s. To sell as well, run kubectl tau flatten %[2]s. To "+
-			"remove the pod, set spec.suspend to true")
+			"remove the pod, set spec.suspend to true. A Live agent first guards its position until that is sold")
 	}
 	if set.Spec.Template.Annotations[annotationRestartedAt] == "" {
 		return done

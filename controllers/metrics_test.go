@@ -37,10 +37,15 @@ func TestMetricsShowEveryAgentsStatus(t *testing.T) {
 	foreign := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: "d", Name: "eth"}}
 	foreign.Status = v1alpha1.TauDaemonStatus{State: v1alpha1.StateRunning, Operator: "theirs"}
 	running.Status.Operator = "ours"
+	running.Finalizers = []string{Finalizer}
+	running.DeletionTimestamp = &metav1.Time{Time: time.Unix(1_600_000_000, 0)}
 	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(halted, running, unseen, foreign).Build()
 
 	//nolint:lll // a raw string can't be wrapped
 	const expected = `
+# HELP taudaemon_deletion_timestamp_seconds Unix time at which the agent was deleted. It is present only while the deletion waits for a position.
+# TYPE taudaemon_deletion_timestamp_seconds gauge
+taudaemon_deletion_timestamp_seconds{name="eth",namespace="b"} 1.6e+09
 # HELP taudaemon_exchange_stop_missing 1 while an open position should have a stop order at the exchange, but the daemon last reported none in place.
 # TYPE taudaemon_exchange_stop_missing gauge
 taudaemon_exchange_stop_missing{name="eth",namespace="a"} 0
@@ -87,7 +92,7 @@ func TestLeaderThatCannotReadItsCacheIsNotWorking(t *testing.T) {
 	}
 }
 
-func TestPositionWithoutADaemonIsUnguardedUnlessTheUserKeptIt(t *testing.T) {
+func TestPositionWithoutADaemonIsUnguardedUnlessItsPaperAgentIsStopped(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	holding := w.goodReport(w.running(nil))
@@ -100,12 +105,6 @@ func TestPositionWithoutADaemonIsUnguardedUnlessTheUserKeptIt(t *testing.T) {
 		{"the daemon ticks", func() { w.report(holding) }, false},
 		{"the pod is gone", w.endPod, true},
 		{"stopped with Keep", func() { w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true }) }, false},
-		{"stopped with Flatten, and not sold", func() {
-			w.edit(func(s *v1alpha1.TauDaemonSpec) {
-				s.Suspend = true
-				s.OnStop = v1alpha1.StopFlatten
-			})
-		}, true},
 	} {
 		step.do()
 		w.settle()

@@ -428,5 +428,5 @@ func TestHeldLimitsGetOneWarningWithTheStopPriceAndTheWaysOut(t *testing.T) {
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.PriorityClassName = "" })
 	w.settle()
 	w.failTrial(strings.Repeat("a long cause ", 100))
-	expectOneWarning("Warning TrialFailed", "a long cause", "set spec.suspend", "That sells any position")
+	expectOneWarning("Warning TrialFailed", "a long cause", "set spec.suspend", "kubectl tau halt")
 }

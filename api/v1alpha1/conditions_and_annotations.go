@@ -39,6 +39,10 @@ const (
 	// ConditionVolumeKept: a failover has left a volume claim, which only the user deletes. It is present
 	// only while True.
 	ConditionVolumeKept = "VolumeKept"
+	// ConditionStopDelayed: the agent is deleted or suspended, and may still hold a position. The
+	// message names the position and how to end the wait, and kubectl get shows it in the column
+	// NOTE. The condition is present only while it is True.
+	ConditionStopDelayed = "StopDelayed"
 )
 
 // Condition reasons that clients may wait for. hack/reference copies their comments into the page about
@@ -68,9 +72,9 @@ const (
 	ReasonHalted = "Halted"
 	// ReasonSuspended: the agent is stopped on request, and has no pod.
 	ReasonSuspended = "Suspended"
-	// ReasonFlattenIncomplete: the agent was stopped with onStop: Flatten, but no daemon has
-	// confirmed that the position is sold.
-	ReasonFlattenIncomplete = "FlattenIncomplete"
+	// ReasonPositionUnguarded (Ready, StopDelayed): a Live agent is stopped although it may hold a
+	// position, because it was suspended while its daemon was halted or failing.
+	ReasonPositionUnguarded = "PositionUnguarded"
 	// ReasonManualReleaseRequired (Healthy): the fault is over, but its quarantine lasts until you
 	// release the agent.
 	ReasonManualReleaseRequired = "ManualReleaseRequired"
@@ -153,8 +157,7 @@ func TakeoverWait(duration time.Duration) time.Duration {
 	return duration + duration/10 + 2*time.Second
 }
 
-// GracePeriod returns the time that a daemon with that lease duration gets to stop. If its resource is
-// deleted with onStop: Flatten, the daemon first sells for as long as its Lease lasts. It then has 30 s to
+// GracePeriod returns the time that a daemon with that lease duration gets to stop. That is enough to
 // settle its orders and write its shutdown record. After a kill, the next start recovers from the ledger.
 func GracePeriod(duration time.Duration) time.Duration { return duration + 30*time.Second }
 

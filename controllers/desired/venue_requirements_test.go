@@ -321,14 +321,14 @@ func TestExchangesAreAskedByTheRecipesOfTheDocs(t *testing.T) {
 	}
 }
 
-// TestOnlyAnAgentThatSellsAtItsEndMayReadItsNamespace: every other daemon has a right to its Lease
-// and the RiskPolicy alone.
-func TestOnlyAnAgentThatSellsAtItsEndMayReadItsNamespace(t *testing.T) {
-	for policy, expected := range map[v1alpha1.StopPolicy]int{v1alpha1.StopKeep: 2, v1alpha1.StopFlatten: 3} {
-		td := sample()
-		td.Spec.OnStop = policy
-		if rules := desired.BuildRole(td).Rules; len(rules) != expected {
-			t.Errorf("onStop %s: expected %d rules, found %v", policy, expected, rules)
-		}
+func TestDaemonMayReadOnlyItsLeaseAndTheRiskPolicy(t *testing.T) {
+	td := sample()
+	td.Spec.OnStop = v1alpha1.StopFlatten
+	var resources []string
+	for _, rule := range desired.BuildRole(td).Rules {
+		resources = append(resources, rule.Resources...)
+	}
+	if got, want := strings.Join(resources, " "), "leases riskpolicies"; got != want {
+		t.Errorf("want rights to %s, got %s", want, got)
 	}
 }

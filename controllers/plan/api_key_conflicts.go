@@ -58,10 +58,22 @@ func (o *Observed) APIKeyID() string {
 	if desired.OnWallet(td) && o.showsWalletKey() && !deleted {
 		return desired.AccountDigest(td)
 	}
-	if desired.OnWallet(td) || o.Lease == nil || o.Lease.Annotations[v1alpha1.AnnotationKeyDigest] == "" || deleted {
+	published := o.Lease != nil && o.Lease.Annotations[v1alpha1.AnnotationKeyDigest] != ""
+	if desired.OnWallet(td) || !published || o.deletedBeforeClearance() {
 		return td.Status.APIKeyID
 	}
 	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(o.Lease.Annotations[v1alpha1.AnnotationKeyDigest])))
+}
+
+// deletedBeforeClearance reports whether the resource was deleted while its daemon waited for its first
+// clearance. That daemon will never reach the exchange, so the agent has no position of its own.
+func (o *Observed) deletedBeforeClearance() bool {
+	td := o.TauDaemon
+	if td.DeletionTimestamp.IsZero() || td.Status.APIKeyID != "" || o.Lease == nil {
+		return false
+	}
+	digest := o.Lease.Annotations[v1alpha1.AnnotationKeyDigest]
+	return digest != "" && o.leaseCommands().ClearedLease != v1alpha1.Clearance(o.Lease.UID, digest)
 }
 
 // decideAPIKey stalls the agent if another one uses its API key, and otherwise lets the daemon call

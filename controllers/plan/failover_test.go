@@ -78,9 +78,10 @@ func TestOnlyUnexplainedSilenceGetsAStandby(t *testing.T) {
 		"drained":                {unscheduled(20*time.Second, "didn't match PersistentVolume's node affinity"), 1},
 		"waiting for a node":     {unscheduled(139*time.Second, "Insufficient memory"), 0},
 		"no node for too long":   {unscheduled(140*time.Second, "Insufficient memory"), 1},
-		"deleted with Flatten": {func(s *scene) {
-			s.TD.DeletionTimestamp = new(ago(s, 0))
-			s.TD.Spec.OnStop = v1alpha1.StopFlatten
+		"deleted with a Live position": {func(s *scene) {
+			s.Live()
+			s.Report.Position.Quantity = "2"
+			s.Delete()
 		}, 1},
 	} {
 		s := plantest.Silent(t)

@@ -16,8 +16,8 @@ import (
 // A stale or missing report never counts. Stops, deletions, mode changes, status and metrics all
 // follow from MayHold.
 
-// unconfirmed is why an agent that looks flat may still hold a position.
-const unconfirmed = "the daemon has not confirmed yet that it holds no position"
+// Unconfirmed is why an agent that looks flat may still hold a position.
+const Unconfirmed = "the daemon has not confirmed yet that it holds no position"
 
 // MayHold returns why the agent may still hold or open a position, or "".
 func (o *Observed) MayHold() string {
@@ -26,7 +26,7 @@ func (o *Observed) MayHold() string {
 		r = o.ReportState.Current()
 	}
 	switch held := LastHeld(o.TauDaemon.Status.Position); {
-	case o.neverTicked():
+	case o.neverTicked(), o.staysFlat():
 		return ""
 	case r == nil && o.Pod != nil:
 		return o.ReportState.Detail
@@ -55,7 +55,7 @@ func (o *Observed) MayHold() string {
 	case !holdsNothing(r):
 		return "the agent holds " + Coins(o.TauDaemon, r.Position.Quantity)
 	case !o.provesFlat(r):
-		return unconfirmed
+		return Unconfirmed
 	}
 	return ""
 }
@@ -85,6 +85,8 @@ func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionR
 		shown = o.quantity(r)
 	case p == nil:
 		return nil
+	case o.staysFlat():
+		return p
 	case o.lastReportIsFinal():
 		p = o.ReportState.Last.Position.DeepCopy()
 		shown = o.quantity(o.ReportState.Last)

@@ -241,10 +241,8 @@ func (o *Observed) trialProblem(t *Trial) *Cause {
 	// Skipping the trial is worth its risk only if a position waits for a new limit, such as a
 	// tighter stop.
 	if t.LastFailure != "" && o.limitsWait() && LastHeld(o.Position(o.TauDaemon.Status.Position)) != "" {
-		problem.Message += ". To skip the trial, set spec.suspend to true, and to false once the agent is Suspended"
-		if o.TauDaemon.Spec.OnStop == v1alpha1.StopFlatten {
-			problem.Message += ". That sells any position, because spec.onStop is Flatten"
-		}
+		problem.Message += fmt.Sprintf(". To skip the trial, run kubectl tau halt %[1]s, set spec.suspend to true, "+
+			"and to false once the pod is gone. Then run kubectl tau resume %[1]s", o.TauDaemon.Name)
 	}
 	return problem
 }

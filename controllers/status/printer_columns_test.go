@@ -107,11 +107,15 @@ func TestEachColumnMatchesItsSituation(t *testing.T) {
 			"Live Unknown Unknown StaleReport 0 9"},
 
 		{"suspended, holding", changes{live, holds}, changes{shutDown, suspended},
-			"Live Suspended Unknown Suspended 2 9"},
+			"Live Stalled Unknown Suspended 2 9"},
 		{"suspended, with an exchange stop", changes{live, holds, stopOrder}, changes{shutDown, suspended},
-			"Live Suspended Unknown Suspended unknown 9"},
+			"Live Stalled Unknown Suspended unknown 9"},
 		{"suspended, with a stop on paper", changes{holds, stopOrder}, changes{shutDown, suspended},
 			"Paper Suspended Unknown Suspended 2 9"},
+
+		{"suspended, guarding", changes{live, holds}, changes{func(s *scene) { s.TD.Spec.Suspend = true }},
+			"Live Paused True PositionOpen 2 9"},
+		{"deleted, guarding", changes{live, holds}, changes{(*scene).Delete}, "Live Deleting True PositionOpen 2 9"},
 
 		{"halted, holding", changes{live, holds}, changes{halted}, "Live Halted Unknown Halted 2 9"},
 		{"halted, with an exchange stop", changes{live, holds, stopOrder}, changes{halted},

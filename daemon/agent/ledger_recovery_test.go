@@ -70,8 +70,6 @@ func (l *oneLease) RiskPolicy(context.Context) (*v1alpha1.RiskPolicy, error) {
 		v1alpha1.RiskPolicyName)
 }
 
-func (l *oneLease) NamespaceDeleted(context.Context) (bool, error) { return false, nil }
-
 func (l *oneLease) Update(_ context.Context, in *coordinationv1.Lease) (*coordinationv1.Lease, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

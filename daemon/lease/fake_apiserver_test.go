@@ -5,7 +5,6 @@ import (
 	"errors"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -27,7 +26,6 @@ type cluster struct {
 	version  int
 	puts     []put
 	watchers map[*watcher]bool
-	leaves   atomic.Bool // the namespace is being deleted
 }
 
 // put is a successful Update.
@@ -168,8 +166,6 @@ func (l *link) Get(ctx context.Context) (*coordinationv1.Lease, error) {
 func (*link) RiskPolicy(context.Context) (*v1alpha1.RiskPolicy, error) {
 	panic("the Lease needs no policy")
 }
-
-func (l *link) NamespaceDeleted(context.Context) (bool, error) { return l.leaves.Load(), nil }
 
 func (l *link) Update(ctx context.Context, in *coordinationv1.Lease) (*coordinationv1.Lease, error) {
 	err, lost := l.ask(ctx, "put")

@@ -25,9 +25,7 @@
 // A failed ledger write halts the daemon, after at most one pre-authorized exit. The Lease is
 // renewed only while the loop's goroutine makes progress, so that a hung daemon can be replaced.
 //
-// A daemon that is asked to stop keeps its position, with one exception. With onStop: Flatten, it
-// waits up to 15 s to see whether its Lease or its namespace is being deleted too. If so, it sells
-// first, retrying until the Lease expires.
+// A daemon that is asked to stop keeps its position. Only a command makes it sell first.
 //
 // Commands are recorded before they take effect. An operator halt is the last record: the operator
 // has rejected the ledger, so no order is queried or settled. A manual halt shuts down gracefully

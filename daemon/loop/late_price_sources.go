@@ -208,6 +208,6 @@ func (p *prices) exitRequested() bool {
 	if p.sellsAfterHours() && p.Config.Hours.Closed(p.Clock.Wall()) != "" {
 		return true
 	}
-	flattens := p.Leadership.Commands().Flatten || p.state.Latch.Flattened || *p.deleted || p.control.FlattenWaits()
+	flattens := p.Leadership.Commands().Flatten || p.state.Latch.Flattened || p.control.FlattenWaits()
 	return flattens || p.Inbox != nil && p.Inbox.HasFlat()
 }

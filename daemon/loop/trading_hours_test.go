@@ -20,7 +20,7 @@ func TestPositionAtTheEndOfTradingHoursIsKeptOrSold(t *testing.T) {
 		sells    bool
 	}{
 		"nobody says anything":       {"", v1alpha1.Commands{}, false},
-		"the operator wants it sold": {"", v1alpha1.Commands{FlattenIfDeleted: true}, true},
+		"the operator wants it sold": {"", v1alpha1.Commands{FlattenAfterHours: true}, true},
 		"the file wants it sold":     {"onStop: Flatten\n", v1alpha1.Commands{}, true},
 	} {
 		t.Run(name, func(t *testing.T) {

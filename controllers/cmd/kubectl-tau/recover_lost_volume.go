@@ -106,7 +106,7 @@ func (p *plugin) deleteLostClaim(ctx context.Context, name string, say func(stri
 	if err != nil {
 		return "", err
 	}
-	if td.Spec.Suspend {
+	if stoppedBySuspend(td) {
 		return "", errors.New("the agent is stopped by spec.suspend. Set that to false in its manifest")
 	}
 	claim, err := p.claim(ctx, td)

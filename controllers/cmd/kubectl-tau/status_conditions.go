@@ -69,7 +69,8 @@ func repeats(c metav1.Condition, a *status.Agent) bool {
 // wrong reports whether a condition indicates a problem. CanBuy is printed separately.
 func wrong(c metav1.Condition) bool {
 	switch c.Type {
-	case v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled, v1alpha1.ConditionVolumeKept:
+	case v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled, v1alpha1.ConditionVolumeKept,
+		v1alpha1.ConditionStopDelayed:
 		return c.Status == metav1.ConditionTrue
 	case v1alpha1.ConditionCanBuy:
 		return false

@@ -122,8 +122,8 @@ var blocks = map[Code]Row{
 	},
 	reason.ReduceOnly: {
 		Consequence: buysNothing,
-		Cause:       "an edit or an upgrade is not in force yet",
-		Remedy:      "buying resumes once that change is applied",
+		Cause:       "an edit, an upgrade, a suspension or a deletion is pending",
+		Remedy:      "buying resumes once an edit or an upgrade is applied",
 	},
 	reason.NotArchived: {
 		Consequence: buysNothing,

@@ -80,7 +80,7 @@ func TestEveryExitWorksInEveryPhaseOfAnOrder(t *testing.T) {
 			for _, c := range exitCauses {
 				name := phase + "/" + cmp.Or(c.name, c.events)
 				sampled := name == "buy unanswered/flatten" || name == "stop rests/hours"
-				if name == "buy and crash/"+deletion || !tier.Runs(t, sampled) { // No daemon is left to sell.
+				if !tier.Runs(t, sampled) {
 					continue
 				}
 				c.traits += " " + at.traits
@@ -114,13 +114,9 @@ func (c exitCause) run(t *testing.T, venue, before string) {
 	}
 	r := runPrepared(t, s, s.command(), traceOutput(), prepare, func(w *world) {
 		w.fail("sells", expect(!w.holding(), "expected a sale, found the fills %q", w.fills()))
-		// A daemon that is being deleted ticks every second, so a sale that waits soon counts as stalled.
-		mayQuarantine := c.name == drawdown || c.events == deletion
+		mayQuarantine := c.name == drawdown
 		w.fail("stays calm", expect(mayQuarantine || !slices.Contains(w.owner.events, "problem:Quarantined"),
 			"expected no quarantine, found %q", w.owner.texts))
-		if venue == chainVenue && c.events == deletion { // The pod may end before the sale is final.
-			return
-		}
 		w.await(time.Minute, func() bool { return !w.unsettled })
 		stopForGood(w)
 		w.judgeEnd()

@@ -152,20 +152,12 @@ func stopForGood(w *world) {
 	w.pass(90 * time.Second)
 }
 
-// deleteWithFlatten deletes a resource with onStop: Flatten. If its Lease is orphaned at once, that can't be
-// renewed. Otherwise the whole namespace is deleted, and the Lease outlasts the pod.
-func deleteWithFlatten(orphaned bool) func(*world) {
-	return func(w *world) {
-		w.setCommands(v1alpha1.Commands{FlattenIfDeleted: true})
-		w.awaitRenewal()
-		w.cluster.namespaceDeleted = !orphaned
-		if orphaned {
-			w.cluster.lease.OwnerReferences = nil
-			w.storeLease(w.cluster.lease)
-		}
-		w.allowSale(commanded, time.Hour)
-		stopForGood(w)
-	}
+// deleteWithFlatten gives the commands of the operator for a deleted resource with onStop: Flatten. The daemon
+// runs on until it holds nothing.
+func deleteWithFlatten(w *world) {
+	w.allowSale(commanded, time.Hour)
+	w.setCommands(v1alpha1.Commands{Flatten: true, ReduceOnly: true})
+	w.pass(90 * time.Second)
 }
 
 // loseDiskDuringTheSell loses the volume just after the sell was sent, and before its record is archived.
@@ -253,9 +245,8 @@ func TestSlowSaleMeetsTheEndOfItsDaemon(t *testing.T) {
 		"a shutdown during a slow sell": {"stop", "delay=order/before/9s flatten wait=6s", "buy", 1, stopForGood},
 		"a shutdown after a lost sell":  {"stop", "lostrequest=order flatten wait=6s", "buy", 1, stopForGood},
 		"a Lease that runs out":         {"stop cluster", slow + "8s flatten wait=5s noapi=1h wait=1m", "buy", 1, nil},
-		"a deletion":                    {"stop cluster", slow + "3s", "buy sell", 0, deleteWithFlatten(true)},
-		"a slower deletion":             {"stop cluster", slow + "8s", "buy", 1, deleteWithFlatten(true)},
-		"a deleted namespace":           {"stop cluster", slow + "6s", "buy sell", 0, deleteWithFlatten(false)},
+		"a deletion":                    {"stop cluster", slow + "3s", "buy sell", 0, deleteWithFlatten},
+		"a slower deletion":             {"stop cluster", slow + "8s", "buy sell", 0, deleteWithFlatten},
 		"a crash before the sell": {
 			"", "delay=private+public/after/3s dieafter=0 flatten wait=2m", "buy sell", 0, nil,
 		},

@@ -252,21 +252,6 @@ func TestEveryRuleIsNeededLong(t *testing.T) {
 	}
 }
 
-// TestPositionIsSoldOnDeletionLong shows why the Lease says in advance that a position is to be sold.
-// The garbage collector may delete the pod before the operator can order the sale.
-func TestPositionIsSoldOnDeletionLong(t *testing.T) {
-	tier.Long(t)
-	for _, operator := range []bool{true, false} {
-		begin := flattening{lease: true, owned: true, left: 4, patience: 2, slow: 1, operator: operator}
-		if found := explore(flattenModel{inAdvance: true}, begin); found.wrong != "" {
-			t.Errorf("operator present: %t: expected nothing wrong, found %s", operator, found)
-		}
-		found := explore(flattenModel{}, begin)
-		t.Logf("operator present: %t: without the order in advance: %s", operator, found)
-		wantWrong(t, found, "its position is not sold")
-	}
-}
-
 // TestFencingModelLimitsLong names events that the rules cannot make safe. If one of these tests
 // fails, the rules have become better than their documentation.
 func TestFencingModelLimitsLong(t *testing.T) {

@@ -1,0 +1,49 @@
+package plan
+
+import "github.com/taudaemon/taudaemon/api/v1alpha1"
+
+// This file holds what the status alone proves about a Live agent, even while no operator runs. The
+// admission policy taudaemon-in-use has the same rules.
+
+// Idle reports whether a Live agent holds nothing, and can't buy without the operator: it never started, or
+// it is stopped and flat.
+func Idle(td *v1alpha1.TauDaemon) bool {
+	s := &td.Status
+	stoppedFlat := s.State == v1alpha1.StateSuspended && showsSuspension(td) && showsFlat(s)
+	return td.Undecoded.Status == "" && (!showsStart(s) || stoppedFlat)
+}
+
+// showsStart reports whether the status has seen a daemon. Until it has, a Live daemon buys nothing: see
+// awaitsFirstStatus.
+func showsStart(s *v1alpha1.TauDaemonStatus) bool {
+	return s.Daemon != nil || s.Position != nil || s.Ledger != nil || s.APIKeyID != ""
+}
+
+// awaitsFirstStatus reports whether a buy could go unnoticed, because the status shows an agent that never
+// started. The wait ends with the clearance of an API key, which the same reconcile puts into the status.
+func (o *Observed) awaitsFirstStatus() bool {
+	return o.live() && !showsStart(&o.TauDaemon.Status) && o.APIKey.ID == ""
+}
+
+// showsSuspension reports whether the agent is suspended, and its status is no older than its last edit.
+func showsSuspension(td *v1alpha1.TauDaemon) bool {
+	seen := td.Status.ObservedGeneration
+	if !td.DeletionTimestamp.IsZero() {
+		seen++ // a deletion counts as a generation
+	}
+	return td.Spec.Suspend && seen >= td.Generation
+}
+
+func showsFlat(s *v1alpha1.TauDaemonStatus) bool {
+	return s.Position != nil && s.Position.Quantity == "0" && !s.ExchangeStop.Open()
+}
+
+// staysFlat reports whether an agent that was stopped flat has had no pod since. That outlasts its last
+// report, which the deletion of a namespace takes away with the Lease. The agent is Stalled if its volume
+// claim went first.
+func (o *Observed) staysFlat() bool {
+	td := o.TauDaemon
+	state := td.Status.State
+	stopped := state == v1alpha1.StateSuspended || state == v1alpha1.StateStalled && showsSuspension(td)
+	return stopped && showsFlat(&td.Status) && o.Pod == nil && o.LiveReplicas() == 0 && o.ReportState.Last == nil
+}
