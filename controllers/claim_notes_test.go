@@ -243,7 +243,8 @@ func TestFailoverKeepsTheUsersMetadataAndTheLossNotes(t *testing.T) {
 		"old notes": desired.LossNotesOf(w.claim()).Encode(),
 	}
 	want := map[string]string{
-		"early": "daily", "backup": "daily", "late": "yes", "threshold": "20%", "node": "", "loss": "5", "old notes": "",
+		"early": "daily", "backup": "daily", "late": "yes", "threshold": "20%", "node": "",
+		"loss": "5", "old notes": "",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the new claim (-want +got):\n%s", diff)

@@ -70,5 +70,6 @@ func (o *Observed) predecessorAdvice() string {
 	}
 	return fmt.Sprintf("That agent was deleted, but stays until it holds no position. This agent waits, and then "+
 		"starts by itself. To sell that position now, run kubectl tau flatten %[1]s -n %[2]s. To keep the coins "+
-		"without a stop-loss, run kubectl tau flatten %[1]s -n %[2]s --keep-coins", o.Predecessor, o.TauDaemon.Namespace)
+		"without a stop-loss, run kubectl tau flatten %[1]s -n %[2]s --keep-coins",
+		o.Predecessor, o.TauDaemon.Namespace)
 }

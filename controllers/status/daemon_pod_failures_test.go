@@ -114,7 +114,7 @@ func TestUnboundClaimNamesTheAccessMode(t *testing.T) {
 		"another claim":      {scheduler(`0/3 nodes are available: persistentvolumeclaim "typo" not found.`), false},
 		"no room":            {scheduler("0/3 nodes are available: 3 Insufficient memory."), false},
 		"a taint":            {scheduler("0/1 nodes are available: 1 node(s) had untolerated taint {a: b}."), false},
-		"unbound":            {scheduler("0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims."), true},
+		"unbound":            {scheduler("pod has unbound immediate PersistentVolumeClaims."), true},
 		"no volume":          {scheduler("3 node(s) didn't find available persistent volumes to bind."), true},
 		"no provisioner":     {scheduler(`running PreBind plugin "VolumeBinding": binding volumes: timed out`), true},
 		"the ledger's claim": {scheduler(`provisioning failed for PVC "eth-usd-taud"`), true},

@@ -24,9 +24,12 @@ func TestEarlierLossesStopOnlyALedgerThatNeverTraded(t *testing.T) {
 		given func(*scene, *earlier)
 		want  string
 	}{
-		"another name":   {func(*scene, *earlier) {}, "old has lost 28.67 USD in total on ETH/USD"},
-		"another market": {func(_ *scene, e *earlier) { e.agent, e.folder = plantest.Name, "live-BTC-USD" }, "has lost"},
-		"the same key":   {func(_ *scene, e *earlier) { e.note.Account, e.note.Key = "other", "key" }, "has lost"},
+		"another name": {func(*scene, *earlier) {}, "old has lost 28.67 USD in total on ETH/USD"},
+		"another market": {func(_ *scene, e *earlier) {
+			e.agent = plantest.Name
+			e.folder = "live-BTC-USD"
+		}, "has lost"},
+		"the same key": {func(_ *scene, e *earlier) { e.note.Account, e.note.Key = "other", "key" }, "has lost"},
 		"a daily loss": {func(_ *scene, e *earlier) { e.note.InTotal, e.note.InDay = "", "3" },
 			"in its last 24 hours"},
 		"another account": {func(_ *scene, e *earlier) { e.note.Account, e.note.Key = "other", "other" }, ""},
