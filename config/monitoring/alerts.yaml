@@ -201,7 +201,7 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has an unguarded or unknown position'
-        description: 'No daemon enforces its stops. The pod is not running, the daemon is halted, or a flatten did not sell.'
+        description: 'No daemon enforces its stops. The pod is not running, the daemon is halted, or the agent was suspended and has stopped.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonpositionunguarded
     - alert: TauDaemonExchangeStopMissing
       expr: 'max by (namespace, name) (taudaemon_exchange_stop_missing) == 1'
@@ -220,6 +220,13 @@ spec:
         summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has been Pending for 20 minutes'
         description: 'Its pod does not start, or mode Paper waits until a live position is sold.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemonpending
+    - alert: TauDaemonDeletionWaits
+      expr: 'time() - max by (namespace, name) (taudaemon_deletion_timestamp_seconds) > 3600'
+      labels: {severity: warning}
+      annotations:
+        summary: 'The deletion of {{ $labels.namespace }}/{{ $labels.name }} has waited for {{ $value | humanizeDuration }}'
+        description: 'The agent stays until it holds no position. kubectl tau flatten sells it, and with --keep-coins leaves you the coins.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/reference/troubleshooting.md#taudaemondeletionwaits
     - alert: TauDaemonLedgerRejected
       expr: 'max by (namespace, name) (taudaemon_ledger_rejected) == 1'
       labels: {severity: critical}

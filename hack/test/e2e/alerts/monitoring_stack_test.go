@@ -165,6 +165,7 @@ var duration = regexp.MustCompile(`(for: |\[|offset )(\d+)([mh])`)
 // faster makes every duration of the rules 60 times shorter: an hour becomes a minute, and a minute
 // a second. Nothing else in the rules changes.
 func faster(rules string) string {
+	rules = strings.ReplaceAll(rules, "> 3600", "> 60") // an hour, in seconds
 	return duration.ReplaceAllStringFunc(rules, func(found string) string {
 		return found[:len(found)-1] + map[byte]string{'h': "m", 'm': "s"}[found[len(found)-1]]
 	})

@@ -89,6 +89,8 @@ var causes = map[string][]string{
 	"TauDaemonLedgerRejected":      {`taudaemon_ledger_rejected{` + operator + `} 1x60`},
 	"TauDaemonPositionUnguarded":   {`taudaemon_position_unguarded{` + operator + `} 1x60`},
 	"TauDaemonExchangeStopMissing": {`taudaemon_exchange_stop_missing{` + operator + `} 1x60`},
+	// The hour begins at the Unix time 0.
+	"TauDaemonDeletionWaits": {`taudaemon_deletion_timestamp_seconds{` + operator + `} -1x60`},
 	// It ran for a moment.
 	"TauDaemonPending":      {`taudaemon_state{` + operator + `,state="Pending"} 1x14 stale 1x14 stale`},
 	"TauDaemonReportStale":  {`taudaemon_state{` + operator + `,state="Unknown"} 1x60`},
@@ -158,6 +160,10 @@ var cases = []struct {
 		[]string{`taudaemon_state{` + operator + `,state="Stalled"} 1x5 stale 1x5 stale 1x5 stale`}},
 	{"another operator has the agent", "TauDaemonStalled", true,
 		[]string{`taudaemon_other_operator{` + operator + `,operator="theirs"} 1x60`}},
+	{"a deletion has waited for no more than an hour", "TauDaemonDeletionWaits", false,
+		[]string{`taudaemon_deletion_timestamp_seconds{` + operator + `} 0x60`}},
+	{"the operator restarts while a deletion waits", "TauDaemonDeletionWaits", true,
+		[]string{`taudaemon_deletion_timestamp_seconds{` + operator + `} -1x40 stale _x8 -1x10`}},
 	{"the operator's pod is gone", "TauDaemonOperatorDown", true,
 		[]string{`taudaemon_operator_working{` + leader + `} 1x10 stale`}},
 	{"the operator works for a moment between crashes", "TauDaemonOperatorDown", true,
