@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -27,13 +28,17 @@ const (
 	  economics: {capital: "1000", tradeQuantity: "1"}, risk: {maxLossPerDay: "30", maxTotalLoss: "150"},
 	  venue: {kraken: {secretRef: {name: kraken}}}}`
 	abandon = `{"metadata":{"finalizers":null}}`
+	suspend = `{"spec":{"suspend":true}}`
 	// The parts of a status.
-	ranLive  = `"mode":"Live","daemon":{"pod":"eth-taud-0"},`
-	running  = `"state":"Running","observedGeneration":1,`
-	stopped  = `"state":"Suspended","observedGeneration":1,`
-	flat     = `"position":{"quantity":"0"}`
-	holding  = `"position":{"quantity":"0.5"}`
-	needsAll = `"internal":{"needs":["persistentvolumeclaims/tau","secrets/feed","secrets/sealed"]},`
+	ranLive = `"mode":"Live","daemon":{"pod":"eth-taud-0"},`
+	running = `"state":"Running","observedGeneration":1,`
+	stopped = `"observedGeneration":2,"conditions":[{"type":"Healthy","reason":"Suspended",` + condition + `],`
+	waiting = `"observedGeneration":2,"conditions":[{"type":"Healthy","reason":"Suspended",` + condition +
+		`,{"type":"StopDelayed","reason":"PositionUnguarded",` + condition + `],`
+	condition = `"status":"Unknown","message":"","lastTransitionTime":"2026-01-02T03:04:05Z"}`
+	flat      = `"position":{"quantity":"0"}`
+	holding   = `"position":{"quantity":"0.5"}`
+	needsAll  = `"internal":{"needs":["persistentvolumeclaims/tau","secrets/feed","secrets/sealed"]},`
 )
 
 // floor is a namespace for Live agents under the policy taudaemon-in-use. The API server judges a request
@@ -122,11 +127,14 @@ func statusDecides(f *floor) {
 		mayHold  = "the Live agent eth may hold a position on ETH/USD"
 		lastHeld = "the Live agent eth last held 0.5 ETH on ETH/USD"
 		mayBuy   = "the Live agent eth held nothing on ETH/USD at its last report, but may have bought since"
+		resume   = `{"spec":{"suspend":false}}`
+		paper    = `{"spec":{"mode":"Paper"}}`
 	)
 	for _, c := range []struct {
 		name, status string
-		// edit is a patch that follows the status.
-		edit string
+		// edits are patches that follow the status. Each one that changes the spec adds a generation.
+		edits   []string
+		deleted bool
 		// all is the refusal for the namespace and for orphans, and key that for the venue's Secret.
 		all, key string
 	}{
@@ -145,22 +153,45 @@ func statusDecides(f *floor) {
 		{name: "no position reported", status: ranLive + `"state":"Halted"`, all: mayHold},
 		{name: "never reconciled"},
 		{name: "never started", status: `"mode":"Live","state":"Stalled","observedGeneration":1`},
-		{name: "stopped and flat", status: ranLive + stopped + flat},
-		{name: "resumed since", status: ranLive + stopped + flat, edit: `{"spec":{"logLevel":"debug"}}`, all: mayBuy},
-		{name: "a stopped holder", status: ranLive + stopped + holding, all: holds, key: holds},
-		{name: "switching to Live", status: `"mode":"Paper",` + running + holding, all: mayHold},
+		{name: "cleared for its first buy", status: `"mode":"Live","internal":{"apiKeyID":"a"}`, all: mayHold},
+		{name: "stopped and flat", status: ranLive + stopped + flat, edits: []string{suspend}},
+		{name: "stopped, flat and deleted", status: ranLive + stopped + flat, edits: []string{suspend}, deleted: true},
+		{name: "not stopped yet", status: ranLive + running + flat, edits: []string{suspend}, all: mayBuy},
+		{name: "stopped without a proof", status: ranLive + waiting + flat, edits: []string{suspend}, all: mayBuy},
+		{name: "resumed since", status: ranLive + stopped + flat, edits: []string{suspend, resume}, all: mayBuy},
 		{
-			name: "switching to Paper", status: ranLive + running + holding, edit: `{"spec":{"mode":"Paper"}}`,
+			name: "resumed and suspended since", status: ranLive + stopped + flat,
+			edits: []string{suspend, resume, suspend}, all: mayBuy,
+		},
+		{
+			name: "a stopped holder", status: ranLive + waiting + holding, edits: []string{suspend},
 			all: holds, key: holds,
 		},
-		{name: "on paper", status: `"mode":"Paper",` + running + holding, edit: `{"spec":{"mode":"Paper"}}`},
-		{name: "abandoned", status: ranLive + running + holding, edit: abandon},
+		{
+			name: "an open stop order", status: ranLive + stopped + `"exchangeStop":{"state":"Working"},` + flat,
+			edits: []string{suspend}, all: mayBuy,
+		},
+		{name: "switching to Live", status: `"mode":"Paper",` + running + holding, all: mayHold},
+		{
+			name: "switching to Paper", status: ranLive + running + holding, edits: []string{paper},
+			all: holds, key: holds,
+		},
+		{name: "on paper", status: `"mode":"Paper",` + running + holding, edits: []string{paper}},
+		{name: "abandoned", status: ranLive + running + holding, edits: []string{abandon}},
 	} {
 		f.Run(c.name, func(t *testing.T) {
 			f := newFloor(t, f.admin)
 			td := f.liveAgent("eth", c.status)
-			if c.edit != "" {
-				f.check(f.admin.Patch(f.Context(), td, merge(c.edit)))
+			for _, edit := range c.edits {
+				f.check(f.admin.Patch(f.Context(), td, merge(edit)))
+			}
+			if c.deleted {
+				f.check(f.admin.Delete(f.Context(), td))
+				f.check(f.admin.Get(f.Context(), client.ObjectKeyFromObject(td), td))
+			}
+			live := td.Spec.Mode == v1alpha1.ModeLive || td.Status.Mode == v1alpha1.ModeLive
+			if live && len(td.Finalizers) > 0 && plan.Idle(td) != (c.all == "") {
+				t.Errorf("expected the operator to agree with the policy, found the agent idle: %t", plan.Idle(td))
 			}
 			// Once the cache has a later write, an admitted request can't be due to its lag.
 			later := newFloor(t, f.admin)
@@ -219,7 +250,7 @@ func podsNeedsAreKept(f *floor) {
 		f.deletes(f.admin, td, &client.DeleteOptions{Raw: &metav1.DeleteOptions{
 			OrphanDependents: new(true), //nolint:staticcheck // the API server still obeys it
 		}}))
-	f.check(f.admin.Patch(f.Context(), td, merge(`{"spec":{"suspend":true}}`)))
+	f.check(f.admin.Patch(f.Context(), td, merge(suspend)))
 	f.check(f.admin.Delete(f.Context(), td))
 	f.expect("while a deletion waits", "set spec.suspend to false", f.deletes(f.admin, feed))
 	f.check(f.admin.Status().Patch(f.Context(), td, merge(`{"status":{`+flat+`}}`)))
@@ -263,14 +294,19 @@ func TestInUsePolicyFindsOneHolderAmongAHundredAgents(t *testing.T) {
 	tier.Full(t)
 	kubectl(t, "apply", "--server-side", "-k", "config/admission")
 	f := newFloor(t, envtest.Client(t))
-	other := f.deletes(f.admin, f.create(&corev1.Secret{ObjectMeta: f.named("other")}))
+	others := []client.Object{
+		f.create(&corev1.Secret{ObjectMeta: f.named("other")}),
+		f.create(&corev1.ConfigMap{ObjectMeta: f.named("other")}),
+	}
 	measure := func(agents int) {
 		const requests = 20
-		begin := time.Now()
-		for range requests {
-			f.check(other())
+		for _, o := range others {
+			begin := time.Now()
+			for range requests {
+				f.check(f.deletes(f.admin, o)())
+			}
+			t.Logf("with %d agents, the deletion of a %T takes %s", agents, o, time.Since(begin)/requests)
 		}
-		t.Logf("with %d agents, the deletion of a Secret takes %s", agents, time.Since(begin)/requests)
 	}
 	measure(0)
 	for i := range 99 {
