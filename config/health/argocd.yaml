@@ -1,5 +1,7 @@
 # Argo CD's health of a TauDaemon and of a RiskPolicy. Add it to Argo CD's settings:
 #   kubectl -n argocd patch configmap argocd-cm --type merge --patch-file config/health/argocd.yaml
+# A deleted agent that waits for its position is never Healthy. A successor that waits for the account, and an
+# agent that is stopped with a position, are Degraded.
 data:
   resource.customizations.health.taudaemon.io_TauDaemon: |
     if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then

@@ -1,6 +1,7 @@
 # Flux's health of a TauDaemon: fields for the Flux Kustomization that applies your agents. Flux judges
 # TauDaemons the same without them. Change `current` to wait for more, such as trading:
 #   status.state == 'Running'
+# Flux does not judge what it has pruned, so a deletion that waits shows only in a successor, which fails.
 apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 spec:

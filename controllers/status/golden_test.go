@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -16,6 +17,7 @@ import (
 // TestStatusOfEachStateIsRecorded records the conditions that the operator writes. With
 // these files hack/test/integration/gitops tests what Argo CD, Flux and kstatus make of each state.
 func TestStatusOfEachStateIsRecorded(t *testing.T) {
+	accountUsers := map[string]string{"waiting-successor": "eth-old"}
 	for name, test := range map[string]struct {
 		given func(*scene)
 		done  Result
@@ -43,6 +45,30 @@ func TestStatusOfEachStateIsRecorded(t *testing.T) {
 			s.TD.Spec.Mode = v1alpha1.ModePaper
 			s.Report.Position.Quantity = "1"
 		}, Result{}},
+		"deleted-holder": {func(s *scene) {
+			s.Live()
+			s.Report.Position.Quantity = "1"
+			s.TD.Finalizers = []string{plan.Finalizer}
+			s.TD.DeletionTimestamp = &metav1.Time{Time: s.Now}
+		}, Result{}},
+		"waiting-successor": {func(s *scene) {
+			s.Live()
+			s.NoPod = true
+			s.NoSet = true
+			s.Report = nil
+		}, Result{}},
+		"suspended-holder": {func(s *scene) {
+			s.Live()
+			s.Report.Position.Quantity = "1"
+			s.TD.Spec.Suspend = true
+		}, Result{}},
+		"stopped-holder": {func(s *scene) {
+			s.Live()
+			s.Report.Position.Quantity = "1"
+			s.TD.Spec.Suspend = true
+			s.NoPod = true
+			s.Replicas = 0
+		}, Result{}},
 		"stalled": {func(s *scene) { s.Taken = []plan.Object{{Kind: "Service", Name: "x"}} }, Result{}},
 		"halted": {func(s *scene) {
 			s.Report.Phase = v1alpha1.PhaseHalted
@@ -56,6 +82,7 @@ func TestStatusOfEachStateIsRecorded(t *testing.T) {
 			s := plantest.New(t)
 			test.given(s)
 			o := s.Observed()
+			o.AccountUser = accountUsers[name]
 			status := Compute(o, plan.Decide(o), test.done)
 			text, err := yaml.Marshal(map[string]any{
 				"apiVersion": v1alpha1.GroupVersion.String(), "kind": "TauDaemon",

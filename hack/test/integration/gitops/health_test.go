@@ -40,6 +40,12 @@ func TestEveryToolJudgesAStateAlike(t *testing.T) {
 		"strategy-starts": status.InProgressStatus,
 		"strategy-down":   status.FailedStatus,
 		"report-too-old":  status.InProgressStatus,
+		// A rename leaves these two.
+		"deleted-holder":    status.InProgressStatus,
+		"waiting-successor": status.FailedStatus,
+		// The first one still guards its position, so it must not hold up a sync.
+		"suspended-holder": status.CurrentStatus,
+		"stopped-holder":   status.FailedStatus,
 	} {
 		t.Run(state, func(t *testing.T) {
 			td := &unstructured.Unstructured{}
