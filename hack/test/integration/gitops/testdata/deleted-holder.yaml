@@ -26,7 +26,7 @@ status:
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the deletion waits, because the agent holds 1 ETH. The agent buys nothing,
-      and guards its position until it is sold. To sell now, run kubectl tau flatten
+      and guards the position until it is sold. To sell now, run kubectl tau flatten
       eth-usd -n trading. To keep the coins without a stop-loss, run kubectl tau flatten
       eth-usd --keep-coins -n trading
     observedGeneration: 3
@@ -35,13 +35,22 @@ status:
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the deletion waits, because the agent holds 1 ETH. The agent buys nothing,
-      and guards its position until it is sold. To sell now, run kubectl tau flatten
+      and guards the position until it is sold. To sell now, run kubectl tau flatten
       eth-usd -n trading. To keep the coins without a stop-loss, run kubectl tau flatten
       eth-usd --keep-coins -n trading
     observedGeneration: 3
     reason: HoldsPosition
     status: "True"
     type: Reconciling
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the deletion waits, because the agent holds 1 ETH. The agent buys nothing,
+      and guards the position until it is sold. To sell now, run kubectl tau flatten
+      eth-usd -n trading. To keep the coins without a stop-loss, run kubectl tau flatten
+      eth-usd --keep-coins -n trading
+    observedGeneration: 3
+    reason: HoldsPosition
+    status: "True"
+    type: StopDelayed
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the pod runs the latest manifest (generation 3)
     observedGeneration: 3

@@ -27,21 +27,32 @@ status:
     status: Unknown
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the agent is stopped while spec.suspend is true, so no daemon guards
-      its position. For now, the agent holds 1 ETH. To start the daemon again, set
-      spec.suspend to false
+    message: the agent is stopped, and no daemon guards its position. For now, the
+      agent holds 1 ETH. Set spec.suspend to false, so that the daemon starts again.
+      To sell now, run kubectl tau flatten eth-usd -n trading. To keep the coins without
+      a stop-loss, run kubectl tau flatten eth-usd --keep-coins -n trading
     observedGeneration: 3
-    reason: FlattenIncomplete
+    reason: PositionUnguarded
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the agent is stopped while spec.suspend is true, so no daemon guards
-      its position. For now, the agent holds 1 ETH. To start the daemon again, set
-      spec.suspend to false
+    message: the agent is stopped, and no daemon guards its position. For now, the
+      agent holds 1 ETH. Set spec.suspend to false, so that the daemon starts again.
+      To sell now, run kubectl tau flatten eth-usd -n trading. To keep the coins without
+      a stop-loss, run kubectl tau flatten eth-usd --keep-coins -n trading
     observedGeneration: 3
-    reason: FlattenIncomplete
+    reason: PositionUnguarded
     status: "True"
     type: Stalled
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the agent is stopped, and no daemon guards its position. For now, the
+      agent holds 1 ETH. Set spec.suspend to false, so that the daemon starts again.
+      To sell now, run kubectl tau flatten eth-usd -n trading. To keep the coins without
+      a stop-loss, run kubectl tau flatten eth-usd --keep-coins -n trading
+    observedGeneration: 3
+    reason: PositionUnguarded
+    status: "True"
+    type: StopDelayed
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the next pod will run the latest manifest (generation 3)
     observedGeneration: 3
