@@ -30,15 +30,13 @@ const (
 	abandon = `{"metadata":{"finalizers":null}}`
 	suspend = `{"spec":{"suspend":true}}`
 	// The parts of a status.
-	ranLive = `"mode":"Live","daemon":{"pod":"eth-taud-0"},`
-	running = `"state":"Running","observedGeneration":1,`
-	stopped = `"observedGeneration":2,"conditions":[{"type":"Healthy","reason":"Suspended",` + condition + `],`
-	waiting = `"observedGeneration":2,"conditions":[{"type":"Healthy","reason":"Suspended",` + condition +
-		`,{"type":"StopDelayed","reason":"PositionUnguarded",` + condition + `],`
-	condition = `"status":"Unknown","message":"","lastTransitionTime":"2026-01-02T03:04:05Z"}`
-	flat      = `"position":{"quantity":"0"}`
-	holding   = `"position":{"quantity":"0.5"}`
-	needsAll  = `"internal":{"needs":["persistentvolumeclaims/tau","secrets/feed","secrets/sealed"]},`
+	ranLive  = `"mode":"Live","daemon":{"pod":"eth-taud-0"},`
+	running  = `"state":"Running","observedGeneration":1,`
+	stopped  = `"state":"Suspended","observedGeneration":2,`
+	waiting  = `"state":"Stalled","observedGeneration":2,`
+	flat     = `"position":{"quantity":"0"}`
+	holding  = `"position":{"quantity":"0.5"}`
+	needsAll = `"internal":{"needs":["persistentvolumeclaims/tau","secrets/feed","secrets/sealed"]},`
 )
 
 // floor is a namespace for Live agents under the policy taudaemon-in-use. The API server judges a request
