@@ -12,6 +12,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -100,18 +101,36 @@ func newWalk(t *testing.T, agent string) *walk {
 }
 
 // stampCreations makes objects show the time of the test's clock at which they were first read.
-func (w *walk) stampCreations() {
+func (w *world) stampCreations() {
 	created := map[types.UID]time.Time{}
+	stamp := func(object runtime.Object) error {
+		o := object.(client.Object)
+		created[o.GetUID()] = cmp.Or(created[o.GetUID()], w.clock.Now())
+		o.SetCreationTimestamp(metav1.NewTime(created[o.GetUID()]))
+		return nil
+	}
 	w.c = interceptor.NewClient(w.c.(client.WithWatch), interceptor.Funcs{
 		Get: func(
 			ctx context.Context, c client.WithWatch, k client.ObjectKey, o client.Object, _ ...client.GetOption,
 		) error {
-			err := c.Get(ctx, k, o)
-			if err == nil {
-				created[o.GetUID()] = cmp.Or(created[o.GetUID()], w.clock.Now())
-				o.SetCreationTimestamp(metav1.NewTime(created[o.GetUID()]))
+			if err := c.Get(ctx, k, o); err != nil {
+				return err
 			}
-			return err
+			return stamp(o)
+		},
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+			if err := c.List(ctx, list, opts...); err != nil {
+				return err
+			}
+			return meta.EachListItem(list, stamp)
+		},
+		Patch: func(
+			ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, opts ...client.PatchOption,
+		) error {
+			if err := c.Patch(ctx, o, patch, opts...); err != nil {
+				return err
+			}
+			return stamp(o)
 		},
 	})
 }
@@ -142,6 +161,14 @@ func child[T any, P interface {
 	*T
 	client.Object
 }](w *walk, name string) P {
+	return lookUp[T, P](w.world, name)
+}
+
+// lookUp returns the object of that kind and name in the world's namespace, or nil.
+func lookUp[T any, P interface {
+	*T
+	client.Object
+}](w *world, name string) P {
 	obj := P(new(T))
 	if err := w.c.Get(w.ctx, w.key(name), obj); err != nil {
 		w.must(client.IgnoreNotFound(err))
@@ -224,7 +251,7 @@ func (w *walk) crash() {
 }
 
 // setWaiting reports why the pod's container waits, or for "" that it runs.
-func (w *walk) setWaiting(pod *corev1.Pod, reason string) {
+func (w *world) setWaiting(pod *corev1.Pod, reason string) {
 	c := corev1.ContainerStatus{Name: pod.Spec.Containers[0].Name, Ready: reason == ""}
 	if c.Ready {
 		c.State.Running = &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(w.clock.Now())}
