@@ -7,6 +7,7 @@
 // up, and it does not wait for the operator to clear its API key.
 //
 // All daemons start within ten seconds, and the kill switch is set meanwhile. Then the fleet is
-// measured at rest, during an upgrade, and after the API server was frozen. Two floors are measured
-// too: an informer that only watches the Leases, and a plain client that creates the same objects.
+// measured at rest, during an upgrade, and after the API server was frozen. Last, some agents are
+// deleted. Two floors are measured too: an informer that only watches the Leases, and a plain client
+// that creates the same objects.
 package scale

@@ -138,6 +138,7 @@ func newDaemons(t *testing.T) []*daemon {
 			agent:      &v1alpha1.TauDaemon{},
 			pod:        pod,
 			book:       witnesstest.New(string(pod.UID)),
+			lost:       fmt.Sprint(5 * (i % 2)),
 			quarantine: make(chan struct{}, 1),
 		}
 		daemons[i] = d
@@ -196,6 +197,8 @@ type daemon struct {
 	poller atomic.Pointer[policy.Poller]
 	held   atomic.Pointer[lease.Held]
 	ticks  int64
+	// lost is the ledger's total loss. Every other daemon has one, which the operator notes on its claim.
+	lost string
 	// A value on quarantine begins one, which is reported at once.
 	quarantine  chan struct{}
 	quarantined v1alpha1.QuarantineReport
@@ -226,7 +229,7 @@ func (d *daemon) run(ctx context.Context) error {
 	d.held.Store(held)
 	for due := time.Tick(time.Second); held.Err() == nil; {
 		d.ticks++
-		held.Publish(d.report(d.ticks))
+		held.Publish(d.report(d.ticks, held.Commands()))
 		select {
 		case <-ctx.Done():
 			return held.Yield(ctx)
@@ -271,8 +274,9 @@ func (d *daemon) attest(r *v1alpha1.Report, from int64) error {
 	return nil
 }
 
-// report returns the unsigned report of a ledger with this size.
-func (d *daemon) report(size int64) v1alpha1.Report {
+// report returns the unsigned report of a ledger with this size. It acknowledges the commands,
+// without which no deletion would finish.
+func (d *daemon) report(size int64, commands v1alpha1.Commands) v1alpha1.Report {
 	read := &v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyUnreadable}
 	if p := d.validPolicy(); p != nil {
 		read = &v1alpha1.PolicyReport{
@@ -289,6 +293,8 @@ func (d *daemon) report(size int64) v1alpha1.Report {
 		OracleFresh: true,
 		Sources:     v1alpha1.SourcesReport{Fresh: "kraken"},
 		Preflight:   v1alpha1.PreflightPassed,
+		ReduceOnly:  commands.ReduceOnly,
+		Draining:    commands.Flatten,
 		Position: v1alpha1.PositionReport{
 			Quantity:    "0",
 			RealizedPnL: "0",
@@ -300,7 +306,7 @@ func (d *daemon) report(size int64) v1alpha1.Report {
 		Capital:    "1000",
 		Quarantine: d.quarantined,
 		Losses: &v1alpha1.LossReport{
-			MaxLossPerDay: "30", MaxTotalLoss: "150", LostInDay: "0", LostInTotal: "0", Reserved: "0", Left: "30",
+			MaxLossPerDay: "30", MaxTotalLoss: "150", LostInDay: "0", LostInTotal: d.lost, Reserved: "0", Left: "30",
 		},
 		ExchangeStop: &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone},
 		Policy:       read,

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -21,6 +22,7 @@ import (
 const (
 	killSwitchTime = 10 * time.Second
 	recoveryTime   = time.Minute
+	deletionTime   = 15 * time.Second
 	// failedPercent is the share of the polls, and of the writes of a Lease, that may fail.
 	failedPercent = 1
 	// upgradeAllocations is what a report may allocate during an upgrade, relative to one at rest.
@@ -164,4 +166,14 @@ func freezeAPIServer(t *testing.T, o *operator, daemons []*daemon) {
 	fmt.Println("for the duration of a Lease after that")
 	time.Sleep(leaseDuration)
 	expectFewFailures(t)
+}
+
+// deleteAgents deletes flat Live agents, each of which must first confirm that it holds nothing.
+func deleteAgents(t *testing.T, daemons []*daemon) {
+	t.Helper()
+	c := envtest.Client(t)
+	inParallel(t, len(daemons), func(i int) error { return c.Delete(t.Context(), daemons[i].agent.DeepCopy()) })
+	expectAll(t, daemons, "let their deletion finish", func(d *daemon) bool {
+		return apierrors.IsNotFound(c.Get(t.Context(), client.ObjectKeyFromObject(d.agent), &v1alpha1.TauDaemon{}))
+	}, deletionTime)
 }

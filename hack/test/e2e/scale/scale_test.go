@@ -107,6 +107,7 @@ func TestFleetCost(t *testing.T) {
 			o.limit(unlimited, 2*time.Minute)
 			expectWitnessed(t)
 		}
+		deleteAgents(t, daemons[:min(len(daemons)/2, 10)])
 		o.stop()
 	})
 	comparePolls(t)
@@ -178,7 +179,8 @@ func comparePolls(t *testing.T) {
 func createPlainly(t *testing.T, pods *atomic.Int64) {
 	t.Helper()
 	c := envtest.Client(t)
-	n := min(*agents, 100)
+	left := items(t, &v1alpha1.TauDaemonList{})
+	n := min(len(left), 100)
 	var all []client.Object
 	for _, list := range []client.ObjectList{
 		&corev1.ServiceAccountList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{}, &corev1.ServiceList{},
@@ -187,7 +189,7 @@ func createPlainly(t *testing.T, pods *atomic.Int64) {
 	} {
 		all = append(all, items(t, list, client.HasLabels{desired.LabelName})[:n]...)
 	}
-	all = append(all, items(t, &v1alpha1.TauDaemonList{})[:n]...)
+	all = append(all, left[:n]...)
 	m := newMeter(t, nil)
 	inParallel(t, len(all), func(i int) error {
 		o := all[i]
