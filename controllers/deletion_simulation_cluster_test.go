@@ -1,7 +1,9 @@
 package controllers
 
 import (
+	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +15,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -34,7 +37,7 @@ var (
 
 type deletionWalk struct {
 	*world
-	cluster *clusterControllers
+	cluster clusterControllers
 
 	// name, secret and spec are the manifest in the user's repository.
 	name   string
@@ -44,7 +47,14 @@ type deletionWalk struct {
 	serial             int
 	namespaceIsDeleted bool
 
+	// orphans are the objects that a deletion has left without an owner.
+	orphans []types.UID
+	// listed has the objects of each kind that nobody has written since it was listed.
+	listed map[string][]metav1.PartialObjectMetadata
+
 	operatorIsDown bool
+	// writesLeft is how many more writes the operator makes before it dies.
+	writesLeft int
 	// queue has what the operator's last reconcile of each name has seen.
 	queue map[string]lastReconcile
 
@@ -71,6 +81,7 @@ func newDeletionWalk(t *testing.T, agent string) *deletionWalk {
 		admissionKnows: map[string]string{},
 	}
 	w.stampCreations()
+	w.rememberObjects()
 	w.enableAdmission()
 	w.spec = w.manifest().Spec
 	liveOnKraken(&w.spec)
@@ -199,6 +210,20 @@ func (w *deletionWalk) startOperator() {
 	w.restartOperator()
 	w.operatorIsDown = false
 	w.queue = map[string]lastReconcile{}
+	w.writesLeft = math.MaxInt
+	w.r.Client = beforeWrites(w.r.Client, func(string) error {
+		if w.writesLeft == 0 {
+			w.operatorIsDown = true
+			return errors.New("the operator has died")
+		}
+		w.writesLeft--
+		return nil
+	})
+}
+
+// diesAfter ends the operator in the middle of a reconcile, which shows whether its writes are in a safe order.
+func diesAfter(writes int) func(*deletionWalk) {
+	return func(w *deletionWalk) { w.writesLeft = writes }
 }
 
 // work lets the cluster, the daemons and the operator act until nothing changes.
@@ -231,13 +256,10 @@ func (w *deletionWalk) settleAll() {
 
 // reconcileAll reconciles each name that the operator's watches or timers would, and reports whether there was one.
 func (w *deletionWalk) reconcileAll() (reconciled bool) {
-	if w.operatorIsDown {
-		return false
-	}
 	for _, name := range walkNames {
 		td := w.agent(name)
 		last := w.queue[name]
-		if td == nil && last.resource == nil {
+		if w.operatorIsDown || td == nil && last.resource == nil {
 			continue
 		}
 		seeSet(w.t, w.ctx, w.c, w.key(desired.ChildName(name)))
@@ -265,11 +287,11 @@ func (w *deletionWalk) reconcile(name string, td *v1alpha1.TauDaemon) (due time.
 	if wrote := w.writes.take(); len(wrote) > 0 && *oneWalk != "" {
 		w.t.Log("  the operator, for", name, wrote)
 	}
-	if err != nil && !w.namespaceIsDeleted {
+	if err != nil && !w.namespaceIsDeleted && !w.operatorIsDown {
 		w.fail("%v", err)
 	}
 	w.checkPositions()
-	if td != nil {
+	if td != nil && !w.operatorIsDown {
 		w.checkCommands(td)
 	}
 	if result.RequeueAfter == 0 {

@@ -6,34 +6,15 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
 // This file plays the garbage collector and the namespace controller for deletion_simulation_test.go. The real
 // ones would act when they please, and a walk could not be repeated. The rules are those of
 // https://kubernetes.io/docs/concepts/architecture/garbage-collection/.
-
-// walkKinds are the kinds of all objects in the namespace of a walk.
-var walkKinds = []schema.GroupVersionKind{
-	v1alpha1.GroupVersion.WithKind("TauDaemon"),
-	{Version: "v1", Kind: "Pod"},
-	{Version: "v1", Kind: "ConfigMap"},
-	{Version: "v1", Kind: "PersistentVolumeClaim"},
-	{Version: "v1", Kind: "Secret"},
-	{Version: "v1", Kind: "Service"},
-	{Version: "v1", Kind: "ServiceAccount"},
-	{Group: "apps", Version: "v1", Kind: "StatefulSet"},
-	{Group: "coordination.k8s.io", Version: "v1", Kind: "Lease"},
-	{Group: "networking.k8s.io", Version: "v1", Kind: "NetworkPolicy"},
-	{Group: "policy", Version: "v1", Kind: "PodDisruptionBudget"},
-	{Group: "rbac.authorization.k8s.io", Version: "v1", Kind: "Role"},
-	{Group: "rbac.authorization.k8s.io", Version: "v1", Kind: "RoleBinding"},
-}
 
 // clusterControllers has clients with the identities of the real controllers, which an admission policy can see.
 type clusterControllers struct{ collector, namespaces client.Client }
@@ -44,13 +25,13 @@ var sharedControllers struct {
 }
 
 // startClusterControllers also installs the admission policies. All walks share the result.
-func startClusterControllers(t *testing.T) *clusterControllers {
+func startClusterControllers(t *testing.T) clusterControllers {
 	sharedControllers.Lock()
 	defer sharedControllers.Unlock()
 	as := func(account string) client.Client {
 		config := envtest.Config(t)
 		config.Impersonate.UserName = "system:serviceaccount:kube-system:" + account
-		c, err := client.New(config, client.Options{Scheme: envtest.Scheme(t)})
+		c, err := client.NewWithWatch(config, client.Options{Scheme: envtest.Scheme(t)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -60,20 +41,7 @@ func startClusterControllers(t *testing.T) *clusterControllers {
 		installAdmission(t)
 		sharedControllers.started = &clusterControllers{as("generic-garbage-collector"), as("namespace-controller")}
 	}
-	return sharedControllers.started
-}
-
-func (w *deletionWalk) objects() (all []metav1.PartialObjectMetadata) {
-	for _, kind := range walkKinds {
-		list := &metav1.PartialObjectMetadataList{}
-		list.SetGroupVersionKind(kind)
-		w.must(w.c.List(w.ctx, list, client.InNamespace(w.ns)))
-		for _, o := range list.Items {
-			o.SetGroupVersionKind(kind)
-			all = append(all, o)
-		}
-	}
-	return all
+	return *sharedControllers.started
 }
 
 // collect lets both controllers look at each object once. They ignore finalizers that are not their own, and
@@ -128,10 +96,20 @@ func (w *deletionWalk) orphanDependents(owner *metav1.PartialObjectMetadata, dep
 	for _, d := range dependents {
 		orphan := d.DeepCopy()
 		orphan.OwnerReferences = slices.DeleteFunc(orphan.OwnerReferences, refersTo(owner.UID))
+		w.orphans = append(w.orphans, d.UID)
 		done = w.try(w.cluster.collector.Patch(w.ctx, orphan, client.MergeFrom(&d))) && done
 	}
 	if done {
 		w.removeFinalizer(w.cluster.collector, owner, metav1.FinalizerOrphanDependents)
+	}
+}
+
+// deleteOrphans deletes what the user has orphaned, and no later agent has adopted.
+func (w *deletionWalk) deleteOrphans() {
+	for _, o := range w.objects() {
+		if len(o.OwnerReferences) == 0 && slices.Contains(w.orphans, o.UID) {
+			w.try(w.c.Delete(w.ctx, &o))
+		}
 	}
 }
 

@@ -62,6 +62,8 @@ var deletionEvents = map[string]func(*deletionWalk){
 	// The operator.
 	"down":    func(w *deletionWalk) { w.operatorIsDown = true },
 	"restart": (*deletionWalk).startOperator,
+	"die-1":   diesAfter(1),
+	"die-2":   diesAfter(2),
 
 	// The cluster.
 	"collect": func(w *deletionWalk) { w.collect() },
@@ -89,6 +91,7 @@ var (
 		"pods",
 		"pods read days read/0",
 		"pods read days read/0 buy/0",
+		"pods read/0 die-1 wait",
 		"wait",
 		"wait buy/0",
 		"wait buy/0 fill/0",
@@ -137,7 +140,7 @@ func drawDeletionWalk(seed uint64) string {
 	pick := func(words []string) string { return words[r.IntN(len(words))] }
 	kinds := slices.DeleteFunc(slices.Sorted(maps.Keys(deletionEvents)), func(string) bool { return r.IntN(3) > 0 })
 	kinds = append(kinds, pick(stopEvents), "collect", "pods", "tick", "buy", "wait", "wait")
-	words := []string{pick(deletionAgents), pick(orderPhases), pick([]string{"", "", "", "down"})}
+	words := []string{pick(deletionAgents), pick(orderPhases), pick([]string{"", "", "", "", "down", "die-1"})}
 	firstStop := r.IntN(3)
 	for n := range 16 {
 		name := pick(kinds)
@@ -326,7 +329,7 @@ func (w *deletionWalk) wait() {
 	w.later(15 * time.Second)
 	w.work()
 	for _, td := range due {
-		if w.agent(td.Name) != nil {
+		if w.agent(td.Name) != nil && !w.operatorIsDown {
 			w.fail("%s has nothing to guard, and is still there after 15 s%s", td.Name, w.describe())
 		}
 	}
@@ -339,9 +342,8 @@ func (w *deletionWalk) mustGo(td *v1alpha1.TauDaemon) bool {
 	if td.DeletionTimestamp == nil || w.operatorIsDown {
 		return false
 	}
-	for _, l := range w.ledgers {
-		matters := l.agent == td.Name && l.epoch > 0 && (l.live || td.Spec.OnStop == v1alpha1.StopFlatten)
-		if matters && (l.phase != orderFlat || !w.isGuarded(l)) {
+	for _, l := range w.liveLedgers() {
+		if l.agent == td.Name && l.epoch > 0 && (l.phase != orderFlat || !w.isGuarded(l)) {
 			return false
 		}
 	}
@@ -364,6 +366,7 @@ func (w *deletionWalk) finish() {
 	if left != "" {
 		w.fail("everything is corrected, but %s", left)
 	}
+	w.deleteOrphans()
 	w.play("delete/0 wait/0")
 	for _, o := range w.objects() {
 		if o.Kind != "PersistentVolumeClaim" && o.Kind != "Secret" {

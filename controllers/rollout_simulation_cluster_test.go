@@ -100,13 +100,19 @@ func newWalk(t *testing.T, agent string) *walk {
 	return w
 }
 
-// stampCreations makes objects show the time of the test's clock at which they were first read.
+// stampCreations makes objects show the time of the test's clock at which they were first read, and
+// agents also the time at which they were first seen deleted.
 func (w *world) stampCreations() {
 	created := map[types.UID]time.Time{}
+	deleted := map[types.UID]time.Time{}
 	stamp := func(object runtime.Object) error {
 		o := object.(client.Object)
 		created[o.GetUID()] = cmp.Or(created[o.GetUID()], w.clock.Now())
 		o.SetCreationTimestamp(metav1.NewTime(created[o.GetUID()]))
+		if td, is := o.(*v1alpha1.TauDaemon); is && td.DeletionTimestamp != nil {
+			deleted[td.UID] = cmp.Or(deleted[td.UID], w.clock.Now())
+			td.DeletionTimestamp.Time = deleted[td.UID]
+		}
 		return nil
 	}
 	w.c = interceptor.NewClient(w.c.(client.WithWatch), interceptor.Funcs{
