@@ -32,7 +32,7 @@ import (
 // A rename goes back and forth between these names.
 var (
 	walkNames   = []string{"one", "another"}
-	walkSecrets = []string{"kraken", "kraken-copy"}
+	walkSecrets = []string{"key", "copy-of-key"}
 )
 
 type deletionWalk struct {
@@ -84,7 +84,11 @@ func newDeletionWalk(t *testing.T, agent string) *deletionWalk {
 	w.rememberObjects()
 	w.enableAdmission()
 	w.spec = w.manifest().Spec
-	liveOnKraken(&w.spec)
+	if strings.Contains(agent, "wallet") {
+		onUniswap("0x" + strings.Repeat("a", 40))(&w.spec)
+	} else {
+		liveOnKraken(&w.spec)
+	}
 	if strings.HasPrefix(agent, "paper") {
 		w.spec.Mode = v1alpha1.ModePaper
 	}
@@ -126,7 +130,12 @@ func (w *deletionWalk) try(err error) bool {
 // applyManifest creates the agent, unless a resource of its name exists, if only one that is being deleted.
 func (w *deletionWalk) applyManifest() {
 	td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: w.name}, Spec: *w.spec.DeepCopy()}
-	td.Spec.Venue.Kraken.SecretRef = &v1alpha1.SecretReference{Name: walkSecrets[w.secret]}
+	secret := &v1alpha1.SecretReference{Name: walkSecrets[w.secret]}
+	if venue := &td.Spec.Venue; venue.Kraken != nil {
+		venue.Kraken.SecretRef = secret
+	} else {
+		venue.UniswapV2.SecretRef = secret
+	}
 	if !w.namespaceIsDeleted {
 		w.try(w.c.Create(w.ctx, td))
 	}

@@ -115,6 +115,8 @@ func (d *fakeDaemon) leads() bool {
 	return d.epoch > 0
 }
 
+func (d *fakeDaemon) hasAPIKey() bool { return d.ledger.live && d.w.spec.Venue.Kraken != nil }
+
 func (d *fakeDaemon) isHalted() bool { return d.ledger.halted || d.commands.Halt != "" }
 
 func (d *fakeDaemon) acts() bool { return d.leads() && !d.isHalted() }
@@ -163,10 +165,10 @@ func (d *fakeDaemon) obeyUser() {
 	}
 }
 
-// acquire follows daemon/lease/takeover_rules.go. A Live daemon first waits until its API key is cleared.
+// acquire follows daemon/lease/takeover_rules.go. A daemon with an API key first waits until it is cleared.
 func (d *fakeDaemon) acquire(lease *coordinationv1.Lease) bool {
 	cleared := strings.HasPrefix(d.commandsOn(lease).ClearedLease, v1alpha1.Clearance(lease.UID, ""))
-	if d.ledger.live && lease.Labels[v1alpha1.LabelAccount] != "" && !cleared {
+	if d.hasAPIKey() && lease.Labels[v1alpha1.LabelAccount] != "" && !cleared {
 		if lease.Annotations[v1alpha1.AnnotationKeyDigest] == "" {
 			metav1.SetMetaDataAnnotation(&lease.ObjectMeta, v1alpha1.AnnotationKeyDigest, fakeKeyDigest)
 			d.w.must(d.w.c.Update(d.w.ctx, lease))
@@ -202,7 +204,7 @@ func (d *fakeDaemon) markAsHeld(lease *coordinationv1.Lease) {
 	lease.Spec.LeaseTransitions = new(int32(d.epoch))
 	metav1.SetMetaDataAnnotation(&lease.ObjectMeta, v1alpha1.AnnotationEpoch, strconv.FormatInt(d.epoch, 10))
 	delete(lease.Annotations, v1alpha1.AnnotationReleased)
-	if d.ledger.live {
+	if d.hasAPIKey() {
 		lease.Annotations[v1alpha1.AnnotationKeyDigest] = fakeKeyDigest
 	}
 }

@@ -84,14 +84,18 @@ var deletionEvents = map[string]func(*deletionWalk){
 }
 
 var (
-	deletionAgents = []string{"live", "live", "live", "live-flatten", "live-flatten", "paper", "paper-flatten"}
+	deletionAgents = []string{
+		"live", "live", "live-flatten", "live-wallet", "live-wallet", "live-wallet-flatten", "paper", "paper-flatten",
+	}
 	// orderPhases bring a new agent into each phase of its start and of an order, reported or not.
 	orderPhases = []string{
 		"",
-		"pods",
-		"pods read days read/0",
-		"pods read days read/0 buy/0",
-		"pods read/0 die-1 wait",
+		"restart pods",
+		"restart pods read days read/0",
+		"restart pods read days read/0 buy/0",
+		"restart pods read/0 die-1 wait",
+		"wait suspend wait",
+		"wait buy fill halt tick suspend pods",
 		"wait",
 		"wait buy/0",
 		"wait buy/0 fill/0",
@@ -109,7 +113,39 @@ var (
 	}
 )
 
-func TestDeletionWalks(t *testing.T) {
+// TestFixedDeletionWalks plays rare orders of events. Only the first case is in the short tier.
+func TestFixedDeletionWalks(t *testing.T) {
+	t.Parallel()
+	for i, events := range []string{
+		"live wait buy/0 down rename-foreground collect restart fill sell lose wait",
+		"live wait buy/0 fill/0 suspend wait",
+		"live wait buy/0 go-paper delete-orphan collect rename-secret wait",
+		"live wait down delete buy delete-namespace wait",
+		"live-flatten wait buy unresolve tick down delete-orphan wait",
+		// The stored status shows an agent that never started, or one that is stopped and flat.
+		"live restart pods read/0 die-1 wait buy delete-namespace",
+		"live-wallet restart down wait buy delete-orphan collect",
+		"live-wallet restart pods days read days tick/0 die-1 read buy delete-namespace",
+		"live wait suspend wait die-2 unsuspend wait buy delete-namespace",
+		// A stopped holder is renamed.
+		"live-wallet wait buy fill halt tick suspend pods rename-secret wait",
+	} {
+		if tier.Runs(t, i == 0) {
+			t.Run(events, func(t *testing.T) {
+				t.Parallel()
+				playDeletionWalk(t, events)
+			})
+		}
+	}
+}
+
+func TestFixedDeletionWalksLong(t *testing.T) {
+	tier.Long(t)
+	TestFixedDeletionWalks(t)
+}
+
+func TestDeletionWalksLong(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	if *oneWalk != "" {
 		playDeletionWalk(t, *oneWalk)
@@ -166,7 +202,7 @@ func playDeletionWalk(t *testing.T, events string) {
 			words = shorter
 		}
 	}
-	t.Errorf("%s\nrepeat it with -run 'TestDeletionWalks$' -walk '%s'", broken, strings.Join(words, " "))
+	t.Errorf("%s\nrepeat it with -run TestDeletionWalksLong -walk '%s'", broken, strings.Join(words, " "))
 }
 
 // brokenPromise is the panic that ends a walk.

@@ -40,7 +40,7 @@ import (
 // reconciles until it has nothing to do. With the suffix /0 or /1, it reconciles only that often.
 
 var (
-	walkCount = flag.Int("walks", 2, "how many walks TestRolloutWalks and TestDeletionWalks draw")
+	walkCount = flag.Int("walks", 2, "how many walks TestRolloutWalks and TestDeletionWalksLong draw")
 	firstWalk = flag.Int("first-walk", 0, "the seed of the first of them")
 	oneWalk   = flag.String("walk", "", "play only this walk, such as 'live typo trial scale-0'")
 )
