@@ -369,13 +369,14 @@ func (w *deletionWalk) syncPod(name string) *corev1.Pod {
 
 // canMount reports whether the pod's ConfigMaps and Secrets exist. A pod that runs keeps its copies of them.
 func (w *deletionWalk) canMount(pod *corev1.Pod) bool {
+	lacksSecret := func(p corev1.VolumeProjection) bool {
+		return p.Secret != nil && lookUp[corev1.Secret](w.world, p.Secret.Name) == nil
+	}
 	for _, volume := range pod.Spec.Volumes {
 		if volume.ConfigMap != nil && lookUp[corev1.ConfigMap](w.world, volume.ConfigMap.Name) == nil {
 			return false
 		}
-		if volume.Projected != nil && slices.ContainsFunc(volume.Projected.Sources, func(p corev1.VolumeProjection) bool {
-			return p.Secret != nil && lookUp[corev1.Secret](w.world, p.Secret.Name) == nil
-		}) {
+		if volume.Projected != nil && slices.ContainsFunc(volume.Projected.Sources, lacksSecret) {
 			return false
 		}
 	}

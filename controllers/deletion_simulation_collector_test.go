@@ -90,7 +90,9 @@ func (w *deletionWalk) collectDependent(o client.Object, all []metav1.PartialObj
 	w.try(w.cluster.collector.Delete(w.ctx, o, client.PropagationPolicy(policy)))
 }
 
-func (w *deletionWalk) orphanDependents(owner *metav1.PartialObjectMetadata, dependents []metav1.PartialObjectMetadata) {
+func (w *deletionWalk) orphanDependents(
+	owner *metav1.PartialObjectMetadata, dependents []metav1.PartialObjectMetadata,
+) {
 	w.awaitPolicies()
 	done := true
 	for _, d := range dependents {
