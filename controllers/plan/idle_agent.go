@@ -20,9 +20,10 @@ func showsStart(s *v1alpha1.TauDaemonStatus) bool {
 }
 
 // awaitsFirstStatus reports whether a buy could go unnoticed, because the status shows an agent that never
-// started. The wait ends with the clearance of an API key, which the same reconcile puts into the status.
+// started. Only the stored status ends the wait: the Lease is written first, and the operator may die
+// before it has written the status.
 func (o *Observed) awaitsFirstStatus() bool {
-	return o.live() && !showsStart(&o.TauDaemon.Status) && o.APIKey.ID == ""
+	return o.live() && !showsStart(&o.TauDaemon.Status)
 }
 
 // showsSuspension reports whether the agent is suspended, and its status is no older than its last edit.

@@ -172,14 +172,17 @@ func TestOnlyAnAgentWithTradingHoursIsToldToSellAfterThem(t *testing.T) {
 }
 
 func TestLiveDaemonBuysNothingUntilTheStatusShowsIt(t *testing.T) {
+	var withKey v1alpha1.TauDaemonStatus
+	withKey.APIKeyID = "key"
 	for name, c := range map[string]struct {
 		status v1alpha1.TauDaemonStatus
 		key    string
 		want   bool
 	}{
-		"never started":      {want: true},
-		"its key is cleared": {key: "key"},
-		"it has reported":    {status: v1alpha1.TauDaemonStatus{Daemon: &v1alpha1.DaemonStatus{Epoch: 4}}},
+		"never started":           {want: true},
+		"its key is only cleared": {key: "key", want: true},
+		"its key is stored":       {key: "key", status: withKey},
+		"it has reported":         {status: v1alpha1.TauDaemonStatus{Daemon: &v1alpha1.DaemonStatus{Epoch: 4}}},
 	} {
 		s := plantest.New(t)
 		s.Live()
