@@ -66,7 +66,11 @@ func describeLoss(agent string, note desired.LossNote) string {
 		period = "in its last 24 hours"
 	}
 	lost := explain.UnitsOf(string(note.Market)).Money(amount)
-	return fmt.Sprintf("the agent %s has lost %s %s on %s", agent, lost, period, note.Market)
+	text := fmt.Sprintf("the agent %s has lost %s %s", agent, lost, period)
+	if note.Market != "" { // an agent on a pool need not name one
+		text += " on " + string(note.Market)
+	}
+	return text
 }
 
 // hasTraded reports whether the ledger that the spec asks for is known to have had a position.

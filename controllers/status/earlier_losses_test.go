@@ -32,10 +32,11 @@ func TestEarlierLossesStopOnlyALedgerThatNeverTraded(t *testing.T) {
 		"the same key": {func(_ *scene, e *earlier) { e.note.Account, e.note.Key = "other", "key" }, "has lost"},
 		"a daily loss": {func(_ *scene, e *earlier) { e.note.InTotal, e.note.InDay = "", "3" },
 			"in its last 24 hours"},
-		"another account": {func(_ *scene, e *earlier) { e.note.Account, e.note.Key = "other", "other" }, ""},
-		"its own ledger":  {func(_ *scene, e *earlier) { e.agent = plantest.Name }, ""},
-		"it holds":        {func(s *scene, _ *earlier) { s.Report.Position.Quantity = "2" }, ""},
-		"it has traded":   {func(s *scene, _ *earlier) { s.Report.Position.RealizedPnL = "4" }, ""},
+		"a pool without a market": {func(_ *scene, e *earlier) { e.note.Market = "" }, "in total. To continue"},
+		"another account":         {func(_ *scene, e *earlier) { e.note.Account, e.note.Key = "other", "other" }, ""},
+		"its own ledger":          {func(_ *scene, e *earlier) { e.agent = plantest.Name }, ""},
+		"it holds":                {func(s *scene, _ *earlier) { s.Report.Position.Quantity = "2" }, ""},
+		"it has traded":           {func(s *scene, _ *earlier) { s.Report.Position.RealizedPnL = "4" }, ""},
 	} {
 		s := plantest.New(t)
 		s.Live()
