@@ -109,18 +109,16 @@ func (a *applier) writeCommands(
 	if err != nil {
 		return failed(err)
 	}
-	if account == "" && lease.Labels[desired.LabelAccount] != "" {
-		// Server-side apply can't remove a label that was set when the Lease was created, so patch
-		// it away.
+	done = applyChild(ctx, a, lease, want)
+	if done.Err == nil && account == "" && lease.Labels[desired.LabelAccount] != "" {
+		// Server-side apply can't remove a label that was set when the Lease was created, so patch it
+		// away. That ends the daemon's wait for its clearance, so the order to halt must be there first.
 		patch := fmt.Sprintf(`{"metadata":{"uid":%q,"labels":{%q:null}}}`, lease.UID, desired.LabelAccount)
 		err := a.Client.Patch(ctx, lease, client.RawPatch(types.MergePatchType, []byte(patch)),
 			client.FieldOwner(FieldOwner))
-		done = wrote(err, "release the venue account of Lease %s", lease.Name)
-		if err != nil {
-			return done
-		}
+		done = status.Join(done, wrote(err, "release the venue account of Lease %s", lease.Name))
 	}
-	return status.Join(done, applyChild(ctx, a, lease, want))
+	return done
 }
 
 // dropPadding reduces the metadata of an agent's cached Lease to what the operator needs, if it has far

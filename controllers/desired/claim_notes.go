@@ -13,7 +13,8 @@ import (
 // agent, and a backup tool restores it even where it restores neither the status nor the Lease.
 
 const (
-	// AnnotationAccount holds the AccountDigest on which the claim's Live ledgers have last run.
+	// AnnotationAccount holds the AccountDigest on which the claim's Live ledgers have last run, or "none"
+	// if they have no right to an account.
 	AnnotationAccount = "taudaemon.io/ledger-account"
 	// AnnotationLosses holds the LossNotes of the claim's ledgers as JSON. The user removes it to start
 	// a new budget.

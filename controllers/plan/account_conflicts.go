@@ -16,7 +16,8 @@ import (
 //  2. Until then it reserves nothing. It may start beside other such agents, but can't buy. A daemon with
 //     an API key waits for its clearance, and one with a wallet is reduce-only.
 //  3. An agent that was restored without its status keeps its account by the ledger on its volume claim.
-//  4. Every other agent on the account is stopped, and is Stalled.
+//     An agent that goes to Paper gives that right up.
+//  4. Every other agent on the account is halted and stopped, and is Stalled.
 
 // OtherNamespace stands for an agent that a message must not name, because it may be another tenant's.
 const OtherNamespace = "an agent in another namespace"
@@ -41,16 +42,25 @@ func (o *Observed) awaitsWallet(p *Plan) bool {
 }
 
 // accountNoteDue returns the value to write to desired.AnnotationAccount, or "". Every Live ledger gets one,
-// so that its agent can't present it as a ledger of the next account that it names.
+// so that its agent can't present it as a ledger of the next account that it names. A ledger that holds nothing
+// for certain names no account, or it could take the account from the holder after a restore.
 func (o *Observed) accountNoteDue() string {
-	account := cmp.Or(desired.AccountDigest(o.TauDaemon), "none")
+	const none = "none"
+	account := cmp.Or(desired.AccountDigest(o.TauDaemon), none)
 	noted := o.Claim.Annotations[desired.AnnotationAccount]
 	accepted := o.mode() == v1alpha1.ModeLive && o.HeadState.Accepted() != nil
-	first := noted == "" && (accepted || o.HeadState.Anchors.HasLive())
-	if first || noted != account && accepted && o.APIKey.Claimed() != "" {
-		return account
+	switch {
+	case noted == "" && !accepted && !o.HeadState.Anchors.HasLive():
+		return "" // the claim has no Live ledger
+	case !o.live(), noted == "" && o.accountInUse(): // it went to Paper, or never got the account
+		account = none
+	case noted != "" && (!accepted || o.APIKey.Claimed() == ""):
+		return ""
 	}
-	return ""
+	if account == noted {
+		return ""
+	}
+	return account
 }
 
 // accountStall returns why an agent whose account is in use does not run.

@@ -43,7 +43,7 @@ func (k APIKey) Claimed() string {
 
 // APIKeyID returns the ID of the key that the agent's daemon uses, or "". It is a hash of the key
 // digest on the Lease, so that a reader of the status cannot forge that digest. The ID of a wallet is its
-// account's digest. Call ObserveHead first.
+// account's digest. Call ObserveHead and ChooseWanted first.
 func (o *Observed) APIKeyID() string {
 	td := o.TauDaemon
 	if o.mode() != v1alpha1.ModeLive || desired.Account(td) == "" || o.AccountUser != "" {
@@ -77,9 +77,12 @@ func (o *Observed) deletedBeforeClearance() bool {
 }
 
 // decideAPIKey stalls the agent if another one uses its API key, and otherwise lets the daemon call
-// the exchange. A stalled agent keeps its pod, so that the daemon can report a new key.
+// the exchange. A stalled agent keeps its pod, so that the daemon can report a new key. A daemon whose whole
+// account is in use loses its pod, and halts because that may take a while.
 func decideAPIKey(o *Observed, p *Plan) {
 	switch {
+	case o.AccountUser != "" && o.mode() == v1alpha1.ModeLive:
+		p.Commands.Halt = clip.Bytes("the account is in use by "+o.AccountUser, longestHalt)
 	case o.APIKey.User != "":
 		p.Commands.Halt = clip.Bytes("the API key is in use by "+o.APIKey.User, longestHalt)
 		p.Stalled = &Cause{v1alpha1.ReasonAccountInUse, p.Commands.Halt + ", so this agent neither buys nor sells. " +
