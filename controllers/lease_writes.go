@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
@@ -109,6 +110,9 @@ func (a *applier) writeCommands(
 	if err != nil {
 		return failed(err)
 	}
+	if outdated := a.observed.OutdatedReport(); outdated != "" && a.plan.Commands.ReduceOnly {
+		want.WithAnnotations(map[string]string{plan.AnnotationOutdatedReport: outdated})
+	}
 	done = applyChild(ctx, a, lease, want)
 	if done.Err == nil && account == "" && lease.Labels[desired.LabelAccount] != "" {
 		// Server-side apply can't remove a label that was set when the Lease was created, so patch it
@@ -133,7 +137,8 @@ func dropPadding(lease *coordinationv1.Lease) {
 	lease.Labels = onlyKeys(lease.Labels, desired.LabelName, desired.LabelAccount)
 	lease.Annotations = onlyKeys(lease.Annotations, desired.AnnotationApplied, v1alpha1.AnnotationReport,
 		v1alpha1.AnnotationTrades, v1alpha1.AnnotationCommands, v1alpha1.AnnotationWitnessed,
-		v1alpha1.AnnotationKeyDigest, v1alpha1.AnnotationEpoch, v1alpha1.AnnotationReleased)
+		v1alpha1.AnnotationKeyDigest, v1alpha1.AnnotationEpoch, v1alpha1.AnnotationReleased,
+		plan.AnnotationOutdatedReport)
 }
 
 // onlyKeys returns a new map, because a map keeps its memory when entries are deleted from it.

@@ -33,7 +33,7 @@ type APIKey struct {
 	User string
 }
 
-// Claimed returns the value of status.internal.apiKeyID.
+// Claimed returns the value of status.internal.apiKeyID, unless there is a KeptKey.
 func (k APIKey) Claimed() string {
 	if k.User != "" {
 		return ""
@@ -66,10 +66,11 @@ func (o *Observed) APIKeyID() string {
 }
 
 // deletedBeforeClearance reports whether the resource was deleted while its daemon waited for its first
-// clearance. That daemon will never reach the exchange, so the agent has no position of its own.
+// clearance. That daemon will never reach the exchange, so the agent has no position of its own. A
+// restored agent may have one, so it still gets its clearance.
 func (o *Observed) deletedBeforeClearance() bool {
 	td := o.TauDaemon
-	if td.DeletionTimestamp.IsZero() || td.Status.APIKeyID != "" || o.Lease == nil {
+	if td.DeletionTimestamp.IsZero() || td.Status.APIKeyID != "" || o.Lease == nil || o.ownsLedger() {
 		return false
 	}
 	digest := o.Lease.Annotations[v1alpha1.AnnotationKeyDigest]

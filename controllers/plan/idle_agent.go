@@ -41,10 +41,11 @@ func showsFlat(s *v1alpha1.TauDaemonStatus) bool {
 
 // staysFlat reports whether an agent that was stopped flat has had no pod since. That outlasts its last
 // report, which the deletion of a namespace takes away with the Lease. The agent is Stalled if its volume
-// claim went first.
+// claim went first, and Deleting if the removal of its finalizer has failed once.
 func (o *Observed) staysFlat() bool {
 	td := o.TauDaemon
 	state := td.Status.State
-	stopped := state == v1alpha1.StateSuspended || state == v1alpha1.StateStalled && showsSuspension(td)
+	masked := state == v1alpha1.StateStalled || state == v1alpha1.StateDeleting
+	stopped := state == v1alpha1.StateSuspended || masked && showsSuspension(td)
 	return stopped && showsFlat(&td.Status) && o.Pod == nil && o.LiveReplicas() == 0 && o.ReportState.Last == nil
 }

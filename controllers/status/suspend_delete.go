@@ -17,7 +17,7 @@ import (
 func deleting(v view) (string, string, bool) {
 	return v1alpha1.ReasonDeleting,
 		"the agent is being deleted. The volume with its ledger is kept, unless this is a Paper agent whose " +
-			"spec.ledger.volume.onDelete is Delete", v.p.ReleaseFinalizer
+			"spec.ledger.volume.onDelete is Delete", v.p.ReleaseFinalizer && v.done.Rejected == nil
 }
 
 func suspended(v view) (string, string, bool) {
@@ -105,6 +105,12 @@ func stopsSoon(v view) (string, string, bool) {
 // failover, so the wait has a condition of its own.
 func stopDelayed(v view) []metav1.Condition {
 	reason, message, is := stopWaits(v)
+	if rejected := v.done.Rejected; rejected != nil && v.p.ReleaseFinalizer {
+		reason = rejected.Reason
+		message = fmt.Sprintf("the deletion waits, because the Kubernetes API server rejects one of the operator's "+
+			"last writes (%s). The agent has no position to guard, and goes once you allow that write", rejected.Message)
+		is = true
+	}
 	if !is {
 		return nil
 	}
