@@ -64,6 +64,7 @@ func TestRestoredHolderKeepsItsWalletFromAnOlderLedgerLong(t *testing.T) {
 		"the rival went to Paper and back": func(rival, holder *world) {
 			r := rival.goodReport(rival.running(onWallet))
 			rival.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModePaper })
+			rival.settle()
 			r.ReduceOnly = true
 			rival.report(r)
 			rival.settle()

@@ -146,8 +146,10 @@ func TestNewMarketWaitsForANewBudgetLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
-	w.loses(w.goodReport(w.running(plantest.OnKraken("kraken"))), "5")
+	pod := w.running(plantest.OnKraken("kraken"))
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModePaper })
+	w.settle()
+	w.loses(w.goodReport(pod), "5")
 	w.settle()
 	w.endPod()
 	w.settle()
@@ -183,6 +185,7 @@ func TestLossIsNotedOnceAndBeforeTheAgentGoes(t *testing.T) {
 	}
 
 	w.must(w.c.Delete(w.ctx, w.resource()))
+	w.settle()
 	w.loses(r, "7")
 	working := w.r.Client
 	w.r.Client = interceptor.NewClient(working.(client.WithWatch), interceptor.Funcs{
@@ -198,7 +201,7 @@ func TestLossIsNotedOnceAndBeforeTheAgentGoes(t *testing.T) {
 	for range 3 {
 		_, _ = w.tryPass() // the rejection is an error
 	}
-	w.resource() // It still exists.
+	w.expectCondition(v1alpha1.ConditionStopDelayed, metav1.ConditionTrue, plan.ReasonApplyRejected)
 	w.r.Client = working
 	w.settle()
 	if err := w.c.Get(w.ctx, w.key(agentName), &v1alpha1.TauDaemon{}); !apierrors.IsNotFound(err) {

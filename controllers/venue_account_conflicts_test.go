@@ -103,6 +103,7 @@ func TestAgentThatWentToPaperHasNoRightToItsOldAccountLong(t *testing.T) {
 	pod := first.running(onUniswap(account))
 	digest := desired.AccountDigest(first.resource())
 	first.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModePaper })
+	first.settle()
 	resting := first.goodReport(pod)
 	resting.ReduceOnly = true
 	first.report(resting)
