@@ -56,7 +56,7 @@ func (d *daemon) yield(ctx context.Context, l lease.Leadership) {
 }
 
 // announce keeps reporting to the operator why this daemon does not run, without holding the Lease,
-// until d.closers[notices] is closed. Only the reason, the message and Retrying are taken from why.
+// until d.closers[notices] is closed. Only the reason, the message, Halt and Retrying are taken from why.
 // The rest stays as the last daemon reported it, because that may be newer than this run's ledger.
 func (d *daemon) announce(ctx context.Context, why v1alpha1.Report) {
 	d.announced.Store(&why)
@@ -97,6 +97,7 @@ func (d *daemon) notice(l *coordinationv1.Lease) *v1alpha1.Report {
 	r.Reason = why.Reason
 	r.Message = why.Message
 	r.Retrying = why.Retrying
+	r.Halt = why.Halt
 	return &r
 }
 
