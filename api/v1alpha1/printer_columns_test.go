@@ -95,7 +95,7 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 	for _, name := range []string{"taudaemons", "taudaemon", "td", "tau"} {
 		t.Run("kubectl get "+name, func(t *testing.T) {
 			rows := get(t, name)
-			if len(rows) != 3 || !slices.Equal(rows[0], headings) {
+			if len(rows) != 3 || !slices.Equal(rows[0], append(slices.Clone(headings), "NOTE")) {
 				t.Fatalf("expected %q and two rows, found %q", headings, rows)
 			}
 			rows[1][0] = strings.TrimPrefix(rows[1][0], "taudaemon.taudaemon.io/") // the category has several kinds
@@ -106,7 +106,7 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 	}
 	t.Run("wide adds ready, the money, the node and the quarantine", func(t *testing.T) {
 		rows := get(t, "td", "-o", "wide")
-		wide := append(slices.Clone(headings), "READY", "PNL", "TODAY", "LEFT", "NODE", "QUARANTINE")
+		wide := append(slices.Clone(headings), "READY", "PNL", "TODAY", "LEFT", "NODE", "QUARANTINE", "NOTE")
 		if found := rows[0]; !slices.Equal(found, wide) {
 			t.Errorf("expected %q, found %q", wide, found)
 		}

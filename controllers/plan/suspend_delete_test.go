@@ -35,6 +35,11 @@ func TestLiveStopWaitsForAnyPosition(t *testing.T) {
 	holds := func(s *scene) { s.Report.Position.Quantity = "2" }
 	obeys := func(s *scene) { s.Report.ReduceOnly = true }
 	halted := func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted }
+	retries := func(s *scene) { s.Report.Retrying = true }
+	toldToHalt := func(s *scene) {
+		halt := v1alpha1.ControlRequest{Serial: 1, Control: "halt"}
+		s.TD.Annotations = map[string]string{v1alpha1.AnnotationVerb: halt.String()}
+	}
 	shutDown := func(s *scene) { s.Report.Phase = v1alpha1.PhaseStopped }
 	silent := func(s *scene) { s.Now = s.Now.Add(time.Hour) }
 	noPod := func(s *scene) { s.NoPod = true }
@@ -75,15 +80,12 @@ func TestLiveStopWaitsForAnyPosition(t *testing.T) {
 			s.Report.ExchangeStop = &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopPendingCancel}
 		}}, nil, guards, guards},
 		{"holding and halted", changes{holds, halted}, nil, guards, unguarded},
-		{"holding, in a halt that is retried", changes{holds, halted, func(s *scene) { s.Report.Retrying = true }},
-			nil, guards, guards},
+		{"holding, in a halt that is retried", changes{holds, halted, retries}, nil, guards, guards},
+		{"holding, retrying, and told to halt", changes{holds, halted, retries, toldToHalt}, nil, guards, unguarded},
 		{"holding and crashing", changes{holds, crashes}, nil, guards, unguarded},
 		{"holding, in a drain", changes{holds, shutDown, noPod}, nil, guards, guards},
 		{"holding, on a dead node", changes{holds, silent}, nil, guards, guards},
-		{"holding, on a dead node, and told to halt", changes{holds, silent, func(s *scene) {
-			halt := v1alpha1.ControlRequest{Serial: 1, Control: "halt"}
-			s.TD.Annotations = map[string]string{v1alpha1.AnnotationVerb: halt.String()}
-		}}, nil, guards, unguarded},
+		{"holding, on a dead node, and told to halt", changes{holds, silent, toldToHalt}, nil, guards, unguarded},
 		{"holding, and scaled to zero by hand", changes{holds, shutDown, noPod},
 			func(o *observed) { o.StatefulSet.Spec.Replicas = new(int32) }, guards, guards},
 		{"holding, and switching to Paper", changes{holds, func(s *scene) { s.TD.Spec.Mode = v1alpha1.ModePaper }},

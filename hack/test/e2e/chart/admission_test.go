@@ -331,7 +331,10 @@ func onCallOnlyStops(d *desk) {
 	expect := func(o client.Object, allowed bool, patches ...string) {
 		d.Helper()
 		for _, patch := range patches {
-			if err := d.try(d.onCall, o, patch); allowed && err != nil || !allowed && !says(err, "the on-call role") {
+			err := d.try(d.onCall, o, patch)
+			// The plugin OwnerReferencesPermissionEnforcement refuses a new owner before the policy can.
+			refused := says(err, "the on-call role") || says(err, "cannot set an ownerRef")
+			if allowed && err != nil || !allowed && !refused {
 				d.Errorf("%T %s: expected it allowed: %t, found %v", o, patch, allowed, err)
 			}
 			if err := d.try(d.admin, o, patch); err != nil {
