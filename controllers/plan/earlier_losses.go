@@ -10,7 +10,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -65,7 +64,12 @@ func describeLoss(agent string, note desired.LossNote) string {
 		amount = note.InDay
 		period = "in its last 24 hours"
 	}
-	lost := explain.UnitsOf(string(note.Market)).Money(amount)
+	if v, err := fixed.Parse(amount); err == nil && v >= fixed.One { // a smaller amount may be in bitcoins
+		const cent = fixed.One / 100
+		amount = (v - v%cent).String()
+	}
+	_, quote, _ := strings.Cut(string(note.Market), "/")
+	lost := strings.TrimSpace(amount + " " + quote)
 	text := fmt.Sprintf("the agent %s has lost %s %s", agent, lost, period)
 	if note.Market != "" { // an agent on a pool need not name one
 		text += " on " + string(note.Market)
