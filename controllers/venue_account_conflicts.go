@@ -162,7 +162,7 @@ func (r *TauDaemonReconciler) bestRight(
 			return nil, fmt.Errorf("list the volume claims of one venue account: %w", err)
 		}
 		hadLedger := func(claim corev1.PersistentVolumeClaim) bool { return desired.HadLedgerOn(&claim, account) }
-		right := 0
+		var right int
 		switch {
 		case td.Status.APIKeyID != "":
 			right = rightOfKey

@@ -34,8 +34,8 @@ Ready is True for a Running, Paused, Quarantined or Suspended agent, and Unknown
 is False. Each condition has an observedGeneration, so that a wait does not pass on the status from before your edit.
 
 Flux and Helm 4 judge an agent by Ready, Reconciling and Stalled, and so does Argo CD once you have added
-[its health check](../kubernetes/gitops.md). So pausing an agent does not block your other changes, but a Stalled or Halted agent
-fails a sync.
+[its health check](../kubernetes/gitops.md). So pausing an agent does not block your other changes, but a Stalled or
+Halted agent fails a sync.
 
 If a setting, a Secret or the strategy is wrong, the agent is Pending, so a sync waits. After two minutes the agent is
 Stalled, and the sync fails. An outage that a running daemon meets, such as an exchange's maintenance, does not fail a

@@ -56,7 +56,9 @@ func TestFlattenSucceedsIfItEndsADeletion(t *testing.T) {
 	td.DeletionTimestamp = &metav1.Time{Time: time.Now()}
 	td.Finalizers = []string{plan.Finalizer}
 	p := clusterOf(t, interceptor.Funcs{
-		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, _ client.Patch, _ ...client.PatchOption) error {
+		Patch: func(
+			ctx context.Context, c client.WithWatch, o client.Object, _ client.Patch, _ ...client.PatchOption,
+		) error {
 			o.SetFinalizers(nil) // the daemon has sold, and the operator releases the agent
 			return c.Update(ctx, o)
 		},
