@@ -326,10 +326,11 @@ func (w *deletionWalk) checkCommands(td *v1alpha1.TauDaemon) {
 	commands := d.commandsOn(d.lease())
 	stops := td.Spec.Suspend || td.DeletionTimestamp != nil
 	sells := stops && td.Spec.OnStop == v1alpha1.StopFlatten
+	sellsForPaper := td.Spec.Mode == v1alpha1.ModePaper && td.Spec.OnStop == v1alpha1.StopFlatten
 	switch {
 	case stops && d.mayBuy(commands):
 		w.fail("%s may buy, although the operator has seen its stop", td.Name)
-	case commands.Flatten && !sells:
+	case commands.Flatten && !sells && !sellsForPaper:
 		w.fail("%s is ordered to sell, although nobody has asked for that", td.Name)
 	case !commands.Flatten && sells && d.ledger.phase != orderFlat && w.isGuarded(d.ledger):
 		w.fail("%s is not ordered to sell, although it stops with Flatten", td.Name)

@@ -296,9 +296,15 @@ func restoreALedger(s story, _ *internet) {
 			v1alpha1.ConditionReady).Message, v1alpha1.AnnotationAcceptLedger+"="+strings.TrimSpace(origin))
 	})
 	s.run("sh -e accept.sh")
+	var paused bool // The agent pauses if it has ticked since the backup.
 	s.eventually("the restored ledger goes on", func(td v1alpha1.TauDaemon) bool {
-		return isRunning(td) && td.Status.Ledger.Origin == strings.TrimSpace(origin)
+		paused = td.Status.State == v1alpha1.StatePaused
+		return (isRunning(td) || paused) && td.Status.Ledger.Origin == strings.TrimSpace(origin)
 	})
+	if paused {
+		shell(s.T, filepath.Join(root, "bin/kubectl-tau"), "--namespace", s.namespace, "resume", "eth-usd")
+		s.eventually("running after the resume", isRunning)
+	}
 }
 
 // tauBinary runs the stand-in for the Tau binary from its image. The test of docs/reference/own-specs.md
