@@ -120,6 +120,9 @@ func TestFixedDeletionWalks(t *testing.T) {
 		"live wait buy/0 down rename-foreground collect restart fill sell lose wait",
 		"live wait buy/0 fill/0 suspend wait",
 		"live wait buy/0 go-paper delete-orphan collect rename-secret wait",
+		"live-wallet-flatten wait buy/0 go-paper/1",
+		"live wait buy tick collect/1 delete collect go-paper pods/0 buy buy wait/0 wait/1 suspend/0 sell collect " +
+			"days halt/1",
 		"live wait down delete buy delete-namespace wait",
 		"live-flatten wait buy unresolve tick down delete-orphan wait",
 		// The stored status shows an agent that never started, or one that is stopped and flat.
@@ -310,8 +313,11 @@ func (w *deletionWalk) checkPositions() {
 func (w *deletionWalk) allowStop(td *v1alpha1.TauDaemon) {
 	pod := lookUp[corev1.Pod](w.world, desired.PodName(td.Name))
 	fails := pod != nil && len(pod.Status.ContainerStatuses) > 0 && !pod.Status.ContainerStatuses[0].Ready
+	// A user's halt counts even if the daemon is silent, and has not obeyed it.
+	command, err := v1alpha1.ParseControl(td.Annotations[v1alpha1.AnnotationVerb])
+	toldToHalt := err == nil && command.Control == "halt"
 	for _, l := range w.liveLedgers() {
-		if l.agent == td.Name && td.Spec.Suspend && (fails || l.halted || l.reportedHalt) {
+		if l.agent == td.Name && td.Spec.Suspend && (fails || toldToHalt || l.halted || l.reportedHalt) {
 			l.mayBeStopped = true
 		}
 	}
