@@ -637,6 +637,10 @@ func TestReleaseThatCannotSellReachesThreeAgentsLong(t *testing.T) {
 	}
 	waiting := all[slices.IndexFunc(all, func(w *world) bool { return !slices.Contains(upgraded, w) })]
 	message := meta.FindStatusCondition(waiting.resource().Status.Conditions, v1alpha1.ConditionUpToDate).Message
+	if !strings.Contains(message, "SellNotPermitted") || strings.Contains(message, "kubectl patch") {
+		t.Errorf("expected the problem, and no name of an agent in another namespace, found %q", message)
+	}
+	message = upgraded[0].condition(v1alpha1.ConditionUpToDate).Message
 	command := regexp.MustCompile(`SellNotPermitted.*kubectl patch taudaemon (\S+) -n (\S+) --subresource=status ` +
 		`--type=merge -p '(.*)'$`).FindStringSubmatch(message)
 	if command == nil {
