@@ -40,7 +40,8 @@ func TestDeletionOfARestoredAgentWaitsForItsDaemon(t *testing.T) {
 			o.StatefulSet = nil
 			o.Applied = nil
 		}, unguarded, false},
-		"with its claim": {func(o *observed) { o.Claim.DeletionTimestamp = o.TauDaemon.DeletionTimestamp }, ends, false},
+		"with its claim": {func(o *observed) { o.Claim.DeletionTimestamp = o.TauDaemon.DeletionTimestamp },
+			ends, false},
 		"a copy whose original has just gone": {func(o *observed) {
 			published(o)
 			o.APIKey.User = "the original"

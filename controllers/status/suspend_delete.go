@@ -108,7 +108,8 @@ func stopDelayed(v view) []metav1.Condition {
 	if rejected := v.done.Rejected; rejected != nil && v.p.ReleaseFinalizer {
 		reason = rejected.Reason
 		message = fmt.Sprintf("the deletion waits, because the Kubernetes API server rejects one of the operator's "+
-			"last writes (%s). The agent has no position to guard, and goes once you allow that write", rejected.Message)
+			"last writes (%s). The agent has no position to guard, and goes once you allow that write",
+			rejected.Message)
 		is = true
 	}
 	if !is {
