@@ -132,6 +132,9 @@ func TestFixedDeletionWalks(t *testing.T) {
 		"live wait suspend wait die-2 unsuspend wait buy delete-namespace",
 		// A stopped holder is renamed.
 		"live-wallet wait buy fill halt tick suspend pods rename-secret wait",
+		// A Paper agent is edited to Live while its namespace is emptied.
+		"paper-flatten wait delete-namespace/0 go-live/0 wait",
+		"paper-flatten wait buy fill tick suspend wait delete-namespace go-live wait",
 	} {
 		if tier.Runs(t, i == 0) {
 			t.Run(events, func(t *testing.T) {

@@ -114,6 +114,21 @@ func TestDeletedHolderGuardsUntilItIsFlat(t *testing.T) {
 	}
 }
 
+func TestHolderRestoredDuringItsSwitchToPaperKeepsItsFinalizer(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.liveHolder()
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModePaper })
+	w.settle()
+	td := w.resource()
+	w.must(w.r.releaseFinalizer(w.ctx, td))
+	w.must(w.c.Delete(w.ctx, td))
+	restored := metav1.ObjectMeta{Namespace: td.Namespace, Name: td.Name, Finalizers: []string{Finalizer}}
+	w.must(w.c.Create(w.ctx, &v1alpha1.TauDaemon{ObjectMeta: restored, Spec: td.Spec}))
+	w.deleteAgent(metav1.DeletePropagationBackground)
+	w.expectWait(v1alpha1.StatePending, plan.ReasonHoldsPosition, 1)
+}
+
 func TestDeletionWaitsForABuyThatWasNotReportedYet(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -13,17 +13,22 @@ func Idle(td *v1alpha1.TauDaemon) bool {
 	return td.Undecoded.Status == "" && (!showsStart(s) || stoppedFlat)
 }
 
-// showsStart reports whether the status has seen a daemon. Until it has, a Live daemon buys nothing: see
-// awaitsFirstStatus.
+// showsStart reports whether the status has seen a daemon of either mode.
 func showsStart(s *v1alpha1.TauDaemonStatus) bool {
 	return s.Daemon != nil || s.Position != nil || s.Ledger != nil || s.APIKeyID != ""
+}
+
+// showsLiveStart reports whether the status has seen a Live daemon. Until it has, that daemon buys nothing:
+// see awaitsFirstStatus. The fields daemon and ledger prove nothing, because they outlast a change of mode.
+func showsLiveStart(s *v1alpha1.TauDaemonStatus) bool {
+	return s.Mode != v1alpha1.ModePaper && (s.Position != nil || s.APIKeyID != "")
 }
 
 // awaitsFirstStatus reports whether a buy could go unnoticed, because the status shows an agent that never
 // started. Only the stored status ends the wait: the Lease is written first, and the operator may die
 // before it has written the status.
 func (o *Observed) awaitsFirstStatus() bool {
-	return o.live() && !showsStart(&o.TauDaemon.Status)
+	return o.live() && !showsLiveStart(&o.TauDaemon.Status)
 }
 
 // showsSuspension reports whether the agent is suspended, and its status is no older than its last edit.

@@ -264,6 +264,7 @@ func SlimPod(pod *corev1.Pod) *corev1.Pod {
 		Labels:            map[string]string{desired.LabelName: pod.Labels[desired.LabelName]},
 		Annotations: map[string]string{
 			desired.AnnotationTemplateDigest: pod.Annotations[desired.AnnotationTemplateDigest],
+			desired.AnnotationLedger:         pod.Annotations[desired.AnnotationLedger],
 		},
 	}}
 	bare.Spec.NodeName = pod.Spec.NodeName

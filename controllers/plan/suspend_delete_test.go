@@ -174,17 +174,22 @@ func TestOnlyAnAgentWithTradingHoursIsToldToSellAfterThem(t *testing.T) {
 }
 
 func TestLiveDaemonBuysNothingUntilTheStatusShowsIt(t *testing.T) {
-	var withKey v1alpha1.TauDaemonStatus
+	type status = v1alpha1.TauDaemonStatus
+	flat := &v1alpha1.PositionReport{Quantity: "0"}
+	daemon := &v1alpha1.DaemonStatus{Epoch: 4}
+	var withKey status
 	withKey.APIKeyID = "key"
 	for name, c := range map[string]struct {
-		status v1alpha1.TauDaemonStatus
+		status status
 		key    string
 		want   bool
 	}{
 		"never started":           {want: true},
 		"its key is only cleared": {key: "key", want: true},
 		"its key is stored":       {key: "key", status: withKey},
-		"it has reported":         {status: v1alpha1.TauDaemonStatus{Daemon: &v1alpha1.DaemonStatus{Epoch: 4}}},
+		"it has reported":         {status: status{Mode: v1alpha1.ModeLive, Position: flat}},
+		"the position is Paper's": {status: status{Mode: v1alpha1.ModePaper, Position: flat}, want: true},
+		"only Paper has reported": {status: status{Mode: v1alpha1.ModeLive, Daemon: daemon}, want: true},
 	} {
 		s := plantest.New(t)
 		s.Live()
