@@ -248,6 +248,7 @@ func (d *fakeDaemon) report(phase v1alpha1.Phase) *v1alpha1.Report {
 	r.Epoch = d.epoch
 	r.Phase = phase
 	r.ReduceOnly = d.commands.ReduceOnly
+	r.BanSerial = d.commands.BanSerial
 	r.Draining = d.commands.Flatten
 	r.Verb.Serial = l.serial
 	r.OpenIntent = l.phase == orderBuying || l.phase == orderSelling

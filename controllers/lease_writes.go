@@ -13,7 +13,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
@@ -105,13 +104,11 @@ func (a *applier) applyCommands(ctx context.Context) status.Result {
 func (a *applier) writeCommands(
 	ctx context.Context, lease *coordinationv1.Lease, account string,
 ) (done status.Result) {
-	want, err := desired.BuildLeaseCommands(a.observed.TauDaemon, lease.UID, account, a.plan.Commands,
-		a.plan.PublishHead)
+	commands := a.plan.Commands
+	commands.BanSerial = a.observed.BanSerial(commands.ReduceOnly)
+	want, err := desired.BuildLeaseCommands(a.observed.TauDaemon, lease.UID, account, commands, a.plan.PublishHead)
 	if err != nil {
 		return failed(err)
-	}
-	if outdated := a.observed.OutdatedReport(); outdated != "" && a.plan.Commands.ReduceOnly {
-		want.WithAnnotations(map[string]string{plan.AnnotationOutdatedReport: outdated})
 	}
 	done = applyChild(ctx, a, lease, want)
 	if done.Err == nil && account == "" && lease.Labels[desired.LabelAccount] != "" {
@@ -137,8 +134,7 @@ func dropPadding(lease *coordinationv1.Lease) {
 	lease.Labels = onlyKeys(lease.Labels, desired.LabelName, desired.LabelAccount)
 	lease.Annotations = onlyKeys(lease.Annotations, desired.AnnotationApplied, v1alpha1.AnnotationReport,
 		v1alpha1.AnnotationTrades, v1alpha1.AnnotationCommands, v1alpha1.AnnotationWitnessed,
-		v1alpha1.AnnotationKeyDigest, v1alpha1.AnnotationEpoch, v1alpha1.AnnotationReleased,
-		plan.AnnotationOutdatedReport)
+		v1alpha1.AnnotationKeyDigest, v1alpha1.AnnotationEpoch, v1alpha1.AnnotationReleased)
 }
 
 // onlyKeys returns a new map, because a map keeps its memory when entries are deleted from it.

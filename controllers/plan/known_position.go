@@ -64,26 +64,9 @@ func (o *Observed) MayHold() string {
 // does not report a buy immediately. So r must come from a daemon that has stopped buying, and no
 // later daemon may have acquired the Lease.
 func (o *Observed) provesFlat(r *v1alpha1.Report) bool {
-	stoppedBuying := r.Phase != v1alpha1.PhaseRunning || confirmedFlat(r) && o.OutdatedReport() == ""
-	return holdsNothing(r) && stoppedBuying && !o.leaseTakenAfter(r.Epoch)
-}
-
-// AnnotationOutdatedReport on a Lease holds the OutdatedReport that was there when buys were forbidden again.
-const AnnotationOutdatedReport = "taudaemon.io/outdated-report"
-
-// OutdatedReport returns a hash of the last report if that acknowledges a ban on Live buys which has been
-// lifted since, and otherwise "". The daemon may have bought, so a later ban needs a later report.
-func (o *Observed) OutdatedReport() string {
-	r := o.ReportState.Last
 	live := o.mode() == v1alpha1.ModeLive || o.TauDaemon.Status.Mode == v1alpha1.ModeLive
-	if !live || r == nil || r.Phase != v1alpha1.PhaseRunning || !r.ReduceOnly && !r.Draining {
-		return ""
-	}
-	hash := fmt.Sprintf("%x", Hash(o.Lease.Annotations[v1alpha1.AnnotationReport]))
-	if o.leaseCommands().ReduceOnly && o.Lease.Annotations[AnnotationOutdatedReport] != hash {
-		return ""
-	}
-	return hash
+	stoppedBuying := r.Phase != v1alpha1.PhaseRunning || o.obeysCurrentBan(r) || !live && confirmedFlat(r)
+	return holdsNothing(r) && stoppedBuying && !o.leaseTakenAfter(r.Epoch)
 }
 
 // leaseTakenAfter reports whether a daemon with a later epoch acquired the Lease.

@@ -294,6 +294,7 @@ func (d *daemon) report(size int64, commands v1alpha1.Commands) v1alpha1.Report 
 		Sources:     v1alpha1.SourcesReport{Fresh: "kraken"},
 		Preflight:   v1alpha1.PreflightPassed,
 		ReduceOnly:  commands.ReduceOnly,
+		BanSerial:   commands.BanSerial,
 		Draining:    commands.Flatten,
 		Position: v1alpha1.PositionReport{
 			Quantity:    "0",
