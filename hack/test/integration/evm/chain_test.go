@@ -245,10 +245,16 @@ func (c *chain) blocks(n int) {
 // pass lets d of the chain's time pass. No transaction may be pending.
 func (c *chain) pass(d time.Duration) {
 	c.t.Helper()
-	// The node drops mined transactions from its pool in the background. A new block waits for that, and
-	// AdjustTime does not.
-	c.blocks(1)
-	c.must(c.AdjustTime(d))
+	// AdjustTime refuses while the pool has a transaction. The node drops mined transactions from its
+	// pool in the background, and even a new block does not always wait for that.
+	var err error
+	for range 100 {
+		c.blocks(1)
+		if err = c.AdjustTime(d); err == nil {
+			return
+		}
+	}
+	c.must(err)
 }
 
 // host returns the address of the node without its port.
