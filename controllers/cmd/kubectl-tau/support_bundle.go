@@ -119,7 +119,7 @@ func (p *plugin) supportBundle(
 		p.collectAgent(ctx, b, td)
 	}
 	ofOthers := p.collectNamespace(ctx, b)
-	p.collectOperator(ctx, b, cmp.Or(operator, ofOthers, defaultOperatorNamespace))
+	p.collectOperator(ctx, b, cmp.Or(operator, ofOthers, defaultOperatorNamespace), name)
 	if len(b.missing) > 0 {
 		b.add("missing.txt", []byte(errors.Join(b.missing...).Error()+"\n"), nil)
 	}

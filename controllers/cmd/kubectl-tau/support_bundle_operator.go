@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"strings"
@@ -52,8 +53,9 @@ func (p *plugin) collectNamespace(ctx context.Context, b *bundle) (operator stri
 	return operator
 }
 
-// collectOperator adds the versions, and the arguments and logs of each pod of the operator.
-func (p *plugin) collectOperator(ctx context.Context, b *bundle, namespace string) {
+// collectOperator adds the versions, and the arguments and logs of each pod of the operator. agent is the
+// name of the agent that the bundle is about, or "".
+func (p *plugin) collectOperator(ctx context.Context, b *bundle, namespace, agent string) {
 	cluster, problem := kubernetes.NewForConfig(p.rest)
 	if problem != nil {
 		b.add("operator", nil, problem)
@@ -90,10 +92,30 @@ func (p *plugin) collectOperator(ctx context.Context, b *bundle, namespace strin
 		for file, previous := range map[string]bool{"log.txt": false, "log-before.txt": true} {
 			if !previous || operatorStatus(pod).RestartCount > 0 {
 				text, problem := log(corev1.PodLogOptions{TailLines: new(logLines), Previous: previous})
-				add(file, text, problem)
+				add(file, withoutOthers(text, client.ObjectKey{Namespace: p.namespace, Name: agent}), problem)
 			}
 		}
 	}
+}
+
+// withoutOthers returns the operator's log without the lines about other objects than agent. An error
+// from the API server can quote an agent's settings, and a bundle redacts only those of its own agent.
+func withoutOthers(log []byte, agent client.ObjectKey) []byte {
+	var kept bytes.Buffer
+	others := 0
+	for line := range bytes.Lines(log) {
+		var about client.ObjectKey
+		_ = json.Unmarshal(line, &about) // a line that is not JSON, such as a panic's, is about no object
+		if about.Namespace != "" && about != agent {
+			others++
+			continue
+		}
+		kept.Write(line)
+	}
+	if others > 0 {
+		fmt.Fprintf(&kept, "\nLines left out because they are about other agents or objects: %d\n", others)
+	}
+	return kept.Bytes()
 }
 
 // loggedVersion finds the version in the operator's first lines of log, as text or as JSON.

@@ -53,6 +53,10 @@ func TestBundleHasTheOperatorAndSaysWhatItMayNotRead(t *testing.T) {
 		case r.URL.Query().Has("limitBytes"):
 			io.WriteString(w, `{"level":"INFO","msg":"starting","version":"1.2.3","taudImage":"taud:1"}`)
 		default:
+			io.WriteString(w, `{"msg":"Reconciler error","namespace":"agents","name":"eth","err":"our own error"}
+{"msg":"Reconciler error","namespace":"agents","name":"btc","err":"denied: TOKEN=secret-of-btc"}
+{"msg":"Reconciler error","namespace":"tenant","name":"eth","err":"denied: TOKEN=secret-of-a-tenant"}
+`)
 			io.WriteString(w, "the last line, with secret-token and https://ada:secret@proxy.test")
 		}
 	}))
@@ -82,6 +86,7 @@ func TestBundleHasTheOperatorAndSaysWhatItMayNotRead(t *testing.T) {
 		"with a name": {agent: "eth", want: map[string]string{
 			"eth-support/taudaemon.yaml":             "name: eth",
 			"eth-support/operator/manager-1/pod.txt": "argument: --require-policy",
+			"eth-support/operator/manager-1/log.txt": "our own error",
 		}},
 		"as a tenant": {agent: "eth", forbidden: true, want: map[string]string{
 			"eth-support/riskpolicy.yaml": "name: default",
