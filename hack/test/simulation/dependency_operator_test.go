@@ -41,6 +41,7 @@ func newOperatorView(t *testing.T, hasArchive bool) *operatorView {
 	}
 	scene.Live()
 	scene.TD.Status.Daemon = nil
+	scene.TD.Status.Position = nil
 	return &operatorView{observed: scene.Observed(), head: scene.Report.Ledger}
 }
 
