@@ -21,7 +21,7 @@ const (
 )
 
 // Memory for the binary's processes, in bytes. On Tau 0.7.0-alpha the kernel's process used 71 to
-// 110 MB, the largest one 241 MB, and all nine together about 920 MB (docs/internals/tau-binary.md). The request
+// 110 MB, the largest one 241 MB, and all nine together about 920 MB (docs/trust/tau-binary.md). The request
 // covers all of that, so a node under memory pressure does not evict this pod first. The limits add
 // room for each process to grow by 24 MiB, and for one successor: see daemon/loop/engine/tau_process_recycling.go.
 // The binary's peak usage was not measured, so pod.resources may have to be higher.
@@ -33,7 +33,7 @@ const (
 )
 
 // binaryCPU is the CPU request of a container that runs the binary. Next to a busy pod, the kernel
-// spec missed every tick with 20m, and none with 500m (docs/internals/tau-binary.md).
+// spec missed every tick with 20m, and none with 500m (docs/trust/tau-binary.md).
 const binaryCPU = "500m"
 
 // binaryMemory returns the memory request and limit of the binary's processes, in bytes, or 0

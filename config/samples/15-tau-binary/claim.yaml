@@ -1,5 +1,5 @@
 # For a cluster without image volumes, such as Kubernetes 1.34. The Job copies the files of your Tau image into the
-# claim "tau". The image needs sh and cp. docs/reference/own-specs.md has the steps, also those of an upgrade.
+# claim "tau". The image needs sh and cp. docs/trust/tau-binary.md has the steps, also those of an upgrade.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: tau}

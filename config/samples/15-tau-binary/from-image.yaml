@@ -1,4 +1,4 @@
-# Your own Tau binary decides, and the embedded engine checks each verdict. Read Tau's licence first: see docs/reference/own-specs.md.
+# Your own Tau binary decides, and the embedded engine checks each verdict. Read Tau's licence first: see docs/trust/tau-binary.md.
 # The image is any system in which Tau is installed. This project's tests run the sample with a stand-in, not with Tau.
 # Image volumes need Kubernetes 1.35. For 1.34, see claim.yaml.
 # With a Secret, as in mode Live, the operator must allow the image. Add this to the chart's values:

@@ -1,9 +1,32 @@
 // Package lang implements the subset of Tau that both engines run alike. It has a parser, a
 // checker, a compiler and an evaluator.
 //
-// docs/reference/own-specs.md has the grammar. [Parse] expands calls, negations, implications and equivalences,
-// so a [Spec] has only equations and conditionals. The binary gets that form. [Program.CheckPortable]
-// reports a text that would mean something else to the binary as it is written.
+// [Parse] expands calls, negations, implications and equivalences, so a [Spec] has only equations
+// and conditionals. The binary gets that form. [Program.CheckPortable] reports a text that would
+// mean something else to the binary as it is written.
+//
+// # Grammar
+//
+//	spec    = { decl | define | command } ("always" | ("r"|"run") ["always"]) clauses ["."] { command }
+//	decl    = name ":" type (":="|"=") ("in"|"out") ( 'file("' path '")' | "console" )
+//	define  = name "(" name ":" type { "," name ":" type } ")" [":" type] ":=" (term | cond | clauses)
+//	command = a line for Tau's REPL, such as set, defs, n or, at the end, q      skipped
+//	type    = "sbf" | "bv[" N "]"                        1 <= N <= 64
+//	clauses = clause { "&&" clause }                     each may be in parentheses
+//	clause  = output "[t]" "=" term
+//	        | output "[" Q "]" "=" constant              an initial value; Q < the look-back
+//	        | output "[t]" "=" "1" "<->" cond            a bit that is 1 exactly if cond holds
+//	        | "(" cond ") ? (" clauses ") : (" clauses ")"   the same outputs in both branches
+//	        | "(" cond "->" clauses ") && (!" cond "->" clauses ")"   the same, as two implications
+//	        | call
+//	cond    = term ("="|"!="|"<"|"<="|">"|">=") term     unsigned
+//	        | "!" cond | cond ("&&"|"||"|"->"|"<->") cond | "(" cond ") ? (" cond ") : (" cond ")" | call
+//	term    = 0 | 1 | {5}:bv[8] | ref | call | term "'" | term ("&"|"^"|"|"|"+"|"-") term
+//	ref     = name "[t]" | output "[t-" J "]"            1 <= J <= 4096
+//	call    = name "(" term { "," term } ")"             of a definition that is not recursive
+//
+// An input's name begins with i, and an output's with o. A comment begins with #. The operators
+// bind in the order ' & ^ |, then + and -, comparisons, !, &&, ||, the arrows, and ? :.
 //
 // # Rows
 //

@@ -25,7 +25,7 @@ var given = map[string]string{
 	"docs/kubernetes/restricted.md": "touch ca.crt\n",
 	"docs/trading/exchanges.md":     "mkdir -p secrets/binance secrets/kraken\n",
 	"docs/trading/uniswap.md":       "mkdir -p secrets/wallet\n",
-	"docs/trust/safety-spec.md":     "mkdir my-specs\n",
+	"docs/trust/own-specs.md":       "mkdir my-specs\n",
 	"docs/trading/daily.md":         firstAgent,
 }
 

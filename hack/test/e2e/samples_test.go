@@ -307,7 +307,7 @@ func restoreALedger(s story, _ *internet) {
 	}
 }
 
-// tauBinary runs the stand-in for the Tau binary from its image. The test of docs/reference/own-specs.md
+// tauBinary runs the stand-in for the Tau binary from its image. The test of docs/trust/tau-binary.md
 // runs it from the claim.
 func tauBinary(s story, _ *internet) {
 	s.run("kubectl apply -f from-image.yaml")

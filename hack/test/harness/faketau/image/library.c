@@ -1,7 +1,7 @@
 // libfaketau.so exists only in the stand-in's image, as cvc5 does in Tau's.
 #include <string.h>
 
-// start_time returns how long the real binary takes to start on a spec (docs/internals/tau-binary.md). The
+// start_time returns how long the real binary takes to start on a spec (docs/trust/tau-binary.md). The
 // working directory of a process is named after its spec.
 const char *start_time(const char *directory) {
   static const char *const times[][2] = {
