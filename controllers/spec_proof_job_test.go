@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 	"github.com/taudaemon/taudaemon/daemon/config/proof"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
@@ -274,6 +276,7 @@ func TestPaperRunsUnprovenSpecsAndCannotTakeThemLive(t *testing.T) {
 	}
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModeLive })
 	w.expectReplaced("going live", false)
+	w.expectMayBuy("on paper", true)
 	mode := w.resource().Status.Mode
 	replicas := *w.set().Spec.Replicas
 	if mode != v1alpha1.ModePaper || replicas != 1 {
@@ -318,4 +321,76 @@ func TestProverRunsOnTheAgentsNodesIfThatIsAllowed(t *testing.T) {
 		t.Errorf("expected the agent's node selector and toleration, found %v and %v",
 			pod.NodeSelector, pod.Tolerations)
 	}
+}
+
+// proveAgain has a new operator, whose prover ends with outcome, meet an agent that is running.
+func (w *world) proveAgain(outcome proof.Outcome) {
+	w.t.Helper()
+	w.upgradeOperator(nextImage)
+	w.expectMayBuy("while the new prover runs", true)
+	w.finishProof(outcome)
+}
+
+func TestSpecsThatOnlyAnEarlierProverPassedBuyNothingAndSellNothingLong(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	for outcome, quantity := range map[proof.Outcome]string{
+		proof.Refuted: "0", proof.Vacuous: "10", proof.NotChecked: "10",
+	} {
+		t.Run(string(outcome), func(t *testing.T) {
+			t.Parallel()
+			w := withEditedKernel(t)
+			w.create(liveWithMySpecs)
+			w.settle()
+			w.finishProof(proof.Proven)
+			report := w.goodReport(w.startPod())
+			report.Position.Quantity = quantity
+			w.report(report)
+			w.settle()
+			kernel := w.mountedKernel()
+			generation := w.set().Generation
+			expectGuard := func(when string) {
+				t.Helper()
+				w.settle()
+				if orders, _ := w.commands(); !orders.ReduceOnly || orders.Flatten {
+					t.Errorf("%s: expected neither buys nor a sale, found %+v", when, orders)
+				}
+				if w.set().Generation != generation || w.mountedKernel() != kernel {
+					t.Errorf("%s: expected the same StatefulSet and kernel, found others", when)
+				}
+			}
+
+			w.proveAgain(outcome)
+			expectGuard("after the verdict")
+			w.expectReplaced("after the verdict", false)
+			w.expectStalled(v1alpha1.ReasonSpecsNotProven, "The agent buys nothing until")
+			w.deleteProofJob()
+			w.upgradeOperator(nextImage)
+			w.endPod()
+			expectGuard("after a restart of the operator and the pod")
+			w.report(w.goodReport(w.startPod()))
+
+			w.mySpecs("# accept: never a burn\n" + kernel)
+			w.later(plan.FilesRefresh)
+			expectGuard("while the specs with the comment are proven")
+			var request proof.Request
+			w.must(json.Unmarshal([]byte(w.proofJob().Spec.Template.Spec.Containers[0].Env[0].Value), &request))
+			if !strings.HasPrefix(string(request.Specs[contract.Kernel]), "# accept: never a burn\n") {
+				t.Error("expected a new Job whose kernel has the comment, found none")
+			}
+			w.finishProof(proof.Proven)
+			w.expectReplaced("after the proof", true)
+		})
+	}
+}
+
+func TestUnfinishedProofAfterAnUpgradeLeavesTheAgentTrading(t *testing.T) {
+	t.Parallel()
+	w := withEditedKernel(t)
+	w.create(liveWithMySpecs)
+	w.settle()
+	w.finishProof(proof.Proven)
+	w.report(w.goodReport(w.startPod()))
+	w.proveAgain(proof.Unfinished)
+	w.expectMayBuy("without a new verdict", true)
 }

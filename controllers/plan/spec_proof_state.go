@@ -33,6 +33,13 @@ func (s *ProofState) Running() bool {
 	return s.Request != nil && s.Status != nil && s.Status.Outcome == ""
 }
 
+// ProofBansBuys reports whether a Live daemon must buy nothing, because the prover has reached a verdict
+// other than Proven. After an upgrade, the pod that stays may run those very specs, with the proof of an
+// earlier prover.
+func (o *Observed) ProofBansBuys() bool {
+	return !o.proven() && proof.Outcome(o.Proof.Status.Outcome).Final() && o.mode() == v1alpha1.ModeLive
+}
+
 // proven reports whether the wanted specs may trade Live. Bundled specs need no proof.
 func (o *Observed) proven() bool {
 	return o.Proof.Status == nil || o.Proof.Status.Outcome == string(proof.Proven)

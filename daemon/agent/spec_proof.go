@@ -68,10 +68,7 @@ func (inPod) prove(_ context.Context, d *daemon, request *proof.Request) (unprov
 func (h onHost) prove(ctx context.Context, d *daemon, request *proof.Request) (unproven func() bool) {
 	log := d.log.WithName("proof")
 	digest := request.Digest()
-	// The proof covers the daemon's decision code, so a result holds for one version of it.
-	version := sha256.Sum256([]byte(d.version))
-	file := filepath.Join(d.Config.Paths.StateDir, fmt.Sprintf("proof-%s-rules%d-%x.json",
-		digest[:16], core.LogicVersion, version[:4]))
+	file := d.proofFile(digest)
 	saved, _ := os.ReadFile(file) // If no saved result can be read, the proof runs again.
 	if result := proof.ParseResult(saved, digest); result.Outcome.Final() {
 		logProof(log, result)
@@ -93,6 +90,14 @@ func (h onHost) prove(ctx context.Context, d *daemon, request *proof.Request) (u
 		proven.Store(result.Outcome == proof.Proven)
 	})
 	return func() bool { return !proven.Load() }
+}
+
+// proofFile returns the path of the saved result for the request with that digest. A proof covers the
+// daemon's decision code, so a result holds for one version of it.
+func (d *daemon) proofFile(digest string) string {
+	version := sha256.Sum256([]byte(d.version))
+	return filepath.Join(d.Config.Paths.StateDir, fmt.Sprintf("proof-%s-rules%d-%x.json",
+		digest[:16], core.LogicVersion, version[:4]))
 }
 
 func logProof(log logr.Logger, r proof.Result) {

@@ -3,6 +3,7 @@ package agent
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -77,6 +78,7 @@ func TestProofDoesNotCarryOverToOtherSpecsLimitsOrVersions(t *testing.T) {
 	gated(t, withOwnSpecs(t, dir), proof.Proven)
 	for name, change := range map[string]func(*daemon){
 		"kernel":  func(d *daemon) { d.Texts[8].Text += "\n" },
+		"comment": func(d *daemon) { d.Texts[7].Text += "# accept: never a burn\n" },
 		"limit":   func(d *daemon) { d.Config.Params.ClearTicks++ },
 		"version": func(d *daemon) { d.version = "next" },
 	} {
@@ -85,6 +87,42 @@ func TestProofDoesNotCarryOverToOtherSpecsLimitsOrVersions(t *testing.T) {
 		if allowed, ran := gated(t, d, proof.Unfinished); allowed || !ran {
 			t.Errorf("another %s: expected a new proof, found buys allowed %t, prover ran %t", name, allowed, ran)
 		}
+	}
+}
+
+// TestHolderKeepsItsPositionAndStopWhenANewProverRejectsItsSpecs saves each verdict as a prover would,
+// and restarts the daemon.
+func TestHolderKeepsItsPositionAndStopWhenANewProverRejectsItsSpecs(t *testing.T) {
+	t.Parallel()
+	h := newFlatHolder(t, "risk: {maxPositionTicks: 100}")
+	dir := t.TempDir()
+	kernel := specs.Bundled()["v35_long_hold.tau"] + "# mine"
+	put(t, dir, "kernel.tau", kernel)
+	h.change = func(c *config.Config) { c.Paths.SpecsRoot = dir }
+	proveAs := func(outcome proof.Outcome) {
+		h.configured = func(s *Setup) error {
+			d := &daemon{Setup: s}
+			digest := s.proofRequest().Digest()
+			put(t, s.Config.Paths.StateDir, filepath.Base(d.proofFile(digest)),
+				string(proof.Result{Digest: digest, Outcome: outcome}.JSON()))
+			return nil
+		}
+	}
+	proveAs(proof.Proven)
+	h.expectPosition(8)
+	for _, outcome := range []proof.Outcome{proof.Refuted, proof.Vacuous, proof.NotChecked} {
+		proveAs(outcome)
+		h.expectPosition(1)
+	}
+	// The comment is an edit, which waits for the sale.
+	put(t, dir, "kernel.tau", "# accept: never a burn\n"+kernel)
+	h.expectPosition(1)
+
+	put(t, dir, "kernel.tau", kernel)
+	h.setPrice("1970")
+	held, decision, err := h.run(12, func() {})
+	if held || err != nil || countRecords(h.dir, `"code":"SpecsNotProven"`) == 0 {
+		t.Errorf("expected a sale at the stop and no buy, found a position %t, %q and %v", held, decision, err)
 	}
 }
 
