@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -149,5 +150,54 @@ func TestReportNamesRuleFilesWithTheirHashes(t *testing.T) {
 	}
 	if got := active.describeSpecs(); *got.RuleFileCount != 1 || !slices.Equal(got.RuleFiles, want) {
 		t.Errorf("expected %v, found %d: %v", want, *got.RuleFileCount, got.RuleFiles)
+	}
+}
+
+// The ledger has rules that an earlier version accepted, because it ran no examples.
+func TestRefusedExampleSellsNothingAndLeavesExitRulesOn(t *testing.T) {
+	t.Parallel()
+	const exit = "i1 : sbf := in file(\"gain > 5%\").\nofire : sbf := out file(\"fire\").\nalways ofire[t] = i1[t]."
+	for comment, want := range map[string]string{
+		"# example: a gain of 6 %\n":           "line 1: expected an example",
+		"# example: bought gain 4% -> sells\n": `fails at step 1, "bought gain 4% -> sells": the rule holds`,
+	} {
+		t.Run(want, func(t *testing.T) {
+			h := newFlatHolder(t)
+			stored, _, err := (&rules.Source{Name: "winner", Tau: comment + exit, Exit: true}).Translate()
+			if err != nil {
+				t.Fatal(err)
+			}
+			expectHeld := func(ticks int, want bool) {
+				t.Helper()
+				if held, decision, err := h.run(ticks, func() {}); held != want || err != nil {
+					t.Fatalf("expected a position: %t, found %t, %q and %v", want, held, decision, err)
+				}
+			}
+			h.change = func(c *config.Config) { c.Params.OwnerRules = []rules.Rule{stored} }
+			expectHeld(8, true)
+
+			put(t, h.dir, "rules.yaml", configtest.Manifest(`economics: {tradeQuantity: "1"}`,
+				fmt.Sprintf("risk: {rules: [{name: winner, then: Exit, tau: %q}]}", stored.Spec)))
+			loaded, err := manifest.LoadToRun(filepath.Join(h.dir, "rules.yaml"), config.Machine{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			h.change = func(c *config.Config) { c.BadRules = loaded.BadRules }
+			expectHeld(1, true)
+			expectHeld(1, true)
+			if p := h.report.Problem(string(fault.EditHeld)); p == nil || !strings.Contains(p.Detail, want) {
+				t.Errorf("expected the problem EditHeld with %q, found %v", want, h.report.Problems)
+			}
+			const bought = `"side":"buy","result":"filled"`
+			before := countRecords(h.dir, bought)
+			h.setPrice("2200")
+			expectHeld(12, false)
+			if countRecords(h.dir, `"name":"winner","exit":true,"since"`) == 0 {
+				t.Error("expected the rule to sell, found another exit")
+			}
+			if buys := countRecords(h.dir, bought) - before; buys != 0 {
+				t.Errorf("expected no further buy, found %d", buys)
+			}
+		})
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
@@ -14,6 +16,12 @@ import (
 func twoLosses(edits ...string) string {
 	return strings.NewReplacer(edits...).Replace(configtest.TwoLosses)
 }
+
+// These are examples for twoLosses.
+const (
+	oneLossPasses = "# example: lost -> allowed\n"
+	oneLossFails  = "# example: lost -> blocked\n"
+)
 
 func inlineRule(text string) string {
 	return fmt.Sprintf("risk: {rules: [{name: inline, tau: %q}]}", text)
@@ -35,6 +43,9 @@ func TestCheckAcceptsOrExplainsEachRuleFile(t *testing.T) {
 		{"a.tau", twoLosses("& olast[t-1]", "& olast[t-2]"), 2, "[t-2] does not mean 2 ticks ago"},
 		{"a.tau", twoLosses("ostart[t] | ipause[t]", "ostart[t] & ipause[t]'"), 2, "[t-1] is not the previous trade"},
 		{"a.tau", twoLosses("| ipause[t]", "| ipause[t] | ofire[t-1]"), 2, "can't wait until you release it"},
+		{"a.tau", oneLossPasses + twoLosses(), 0, "  examples      1 of 1 pass"},
+		{"a.tau", oneLossFails + twoLosses(), 2, `a.tau: the example in line 1 fails at step 1, "lost -> blocked"`},
+		{"a.tau", twoLosses("(ostart,", "(quarantined,"), 0, "to wait after its end, use in_quarantine"},
 		{"a.tau/b", "", 2, "a.tau, found a folder"},
 		{"a.tau", "another spec # without ofire", 0, "a.tau is not used"},
 		{"deeper/a.tau", twoLosses(), 0, "a.tau is not used"},
@@ -76,6 +87,9 @@ func TestSpecCheckRefusesMistakesInARuleFile(t *testing.T) {
 	for text, want := range map[string]string{
 		twoLosses(): "a.tau: valid",
 		twoLosses("& olast[t-1]", "& olast[t-8]"): "[t-8] does not mean 8 ticks ago",
+		oneLossPasses + twoLosses():               "examples: 1 of 1 pass",
+		oneLossFails + twoLosses():                "fails at step 1",
+		twoLosses("(ostart,", "(quarantined,"):    "use in_quarantine",
 		twoLosses(`"won"`, `"wonn"`):              "did you mean won?",
 		twoLosses("(ostart,", "(fresh,"):          "block buys forever",
 	} {
@@ -122,6 +136,29 @@ func TestReplayTriesRuleFilesOnALedgerWithoutThem(t *testing.T) {
 		put(t, dir, "mine.tau", text)
 		if _, out, stderr := runCLI(t, "replay", recorded, "--specs-dir", dir); !strings.Contains(out+stderr, want) {
 			t.Errorf("expected %q, found %s%s", want, out, stderr)
+		}
+	}
+}
+
+func TestLedgerReplaysWithARuleWhoseExampleIsRefused(t *testing.T) {
+	text := "# example: two bad trades\n" + oneLossFails + twoLosses()
+	stored, _, err := (&rules.Source{Name: "mine.tau", Tau: text + "\n"}).Translate()
+	if err != nil {
+		t.Fatal(err)
+	}
+	a := agenttest.New(t)
+	a.Edit = func(c *config.Config) { c.Params.OwnerRules = []rules.Rule{stored} }
+	a.Start()
+	a.Tick(60)
+	a.Stop()
+	dir := t.TempDir()
+	put(t, dir, stored.Name, text)
+	for want, args := range map[string][]string{
+		"exactly as recorded":                {"replay", a.Dir},
+		"decide as recorded at all 60 ticks": {"replay", a.Dir, "--specs-dir", dir},
+	} {
+		if code, out, stderr := runCLI(t, args...); code != 0 || !strings.Contains(out, want) {
+			t.Errorf("expected %q, found exit code %d and %s%s", want, code, out, stderr)
 		}
 	}
 }

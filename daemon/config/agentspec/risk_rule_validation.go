@@ -90,7 +90,12 @@ func ProveRules(given []v1alpha1.Rule, a *rules.Agent, filesFrom string) (_ []ru
 			p.Add(filesFrom, "%v", e)
 			continue
 		}
-		p.Add(fmt.Sprintf("spec.risk.rules[%d].%s", e.Index, e.Field), "the rule %q has a mistake (%v)", e.Name, e.Err)
+		mistake, values, found := strings.Cut(e.Err.Error(), "\n") // A failed example lists the rule's values.
+		message := fmt.Sprintf("the rule %q has a mistake (%s)", e.Name, mistake)
+		if found {
+			message += "\n" + values
+		}
+		p.Add(fmt.Sprintf("spec.risk.rules[%d].%s", e.Index, e.Field), "%s", message)
 	}
 	return proven, p
 }

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Error is one problem of a configuration. Its text is one line.
+// Error is one problem of a configuration. Its text is one line, which details may follow.
 type Error struct {
 	// File and Line locate the problem. Either is zero if it is unknown.
 	File string

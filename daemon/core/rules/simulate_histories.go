@@ -21,6 +21,8 @@ type trial struct {
 	journal Journal
 	now     Now
 	blocked bool // the latest tick blocked buys
+	// skipsDays lets skip pass midnights. It may be set only if no fact tells a new day from a tick.
+	skipsDays bool
 }
 
 func (s *subject) newTrial(ms, phase int64, budget *int) trial {
@@ -74,11 +76,17 @@ func (t *trial) skip(before *Journal, end int64) {
 	}
 	offset := t.now.Offsets[0]
 	r := runner{Rule: t.Rule, journal: j, now: t.now, offset: int64(offset) * minuteMS, done: len(j.Events)}
-	ticks := (min(r.nextChange(t.now.MS, &expiring), end) - 1 - t.now.MS) / t.TickMS
+	change := min(r.nextChange(t.now.MS, &expiring), end)
+	if t.skipsDays {
+		change = r.nextFactChange(t.now.MS, end, &expiring)
+	}
+	ticks := (change - 1 - t.now.MS) / t.TickMS
 	for t.offsetAt(t.now.MS+ticks*t.TickMS) != offset {
 		ticks /= 2
 	}
 	t.now.MS += ticks * t.TickMS
+	j.Day += midnights(j.MS, t.now.MS)
+	run.Day = j.Day
 	j.MS = t.now.MS
 	for i := range run.Until {
 		if run.Until[i] != expiring[i] {

@@ -66,9 +66,23 @@ func (s *scanner) need(token string) {
 // fail reports an error at the current token.
 func (s *scanner) fail(format string, args ...any) {
 	if s.err == nil {
-		s.err = fmt.Errorf("column %d: %s", utf8.RuneCountInString(s.text[:s.at])+1, fmt.Sprintf(format, args...))
+		s.err = fmt.Errorf("%s: %s", s.position(), fmt.Sprintf(format, args...))
 	}
 	s.token = ""
+}
+
+// position returns the column of the current token, and its line unless that is the first.
+func (s *scanner) position() string {
+	before := s.text[:s.at]
+	if s.token == "" { // The end is where the last token ends, and not below the comments.
+		before = strings.TrimRight(before, " \t\r\n")
+	}
+	lines := strings.Split(before, "\n")
+	column := utf8.RuneCountInString(lines[len(lines)-1]) + 1
+	if len(lines) == 1 {
+		return fmt.Sprintf("column %d", column)
+	}
+	return fmt.Sprintf("line %d, column %d", len(lines), column)
 }
 
 // expected fails with "expected <what>, found <token>". remedy is appended to that message, so it

@@ -77,3 +77,21 @@ func (r *Rule) startedTimers(in uint8, out uint32) (started uint8) {
 	}
 	return started
 }
+
+// QuarantineNote returns advice for a rule with a pause that the start of a quarantine may begin, or
+// "". Its author probably wants to wait after the quarantine, which may well outlast the pause.
+func (r *Rule) QuarantineNote() string {
+	var pauses, readsStart bool
+	for i := range r.facts {
+		f := &r.facts[i]
+		if f.form == inQuarantine {
+			return ""
+		}
+		pauses = pauses || f.form == within
+		readsStart = readsStart || f.form == event && f.kind == Quarantined
+	}
+	if !pauses || !readsStart {
+		return ""
+	}
+	return "a pause after quarantined begins with the quarantine; to wait after its end, use in_quarantine"
+}

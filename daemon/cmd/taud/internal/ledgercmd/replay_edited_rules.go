@@ -1,6 +1,7 @@
 package ledgercmd
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -14,15 +15,24 @@ import (
 )
 
 // replaceRuleFiles returns the rules of a boot record, with files in place of its rule files. It
-// refuses a file that the recorded agent would have refused.
+// refuses a file that the recorded agent would have refused. A file that the agent ran as it is needs
+// no check, so a ledger replays with its own files even if they would be refused today.
 func replaceRuleFiles(b *core.Boot, files []v1alpha1.Rule) ([]rules.Rule, error) {
 	recorded := &rules.Agent{
 		TickMS:       max(b.IntervalMS, 1),
 		MaxSpreadBps: b.Params.Freshness.MaxSpreadBps(),
 		Zone:         agentspec.LoadZone,
 	}
-	proven, problems := agentspec.ProveRules(files, recorded, "--specs-dir")
-	return append(withoutRuleFiles(b.Params.OwnerRules), proven...), problems.Err(agentspec.Origin{})
+	ran := slices.DeleteFunc(slices.Clone(b.Params.OwnerRules), func(r rules.Rule) bool {
+		return !slices.Contains(files, v1alpha1.Rule{Name: r.Name, Tau: r.Spec}) || !rules.IsFile(r.Name)
+	})
+	edited := slices.DeleteFunc(slices.Clone(files), func(f v1alpha1.Rule) bool {
+		return slices.ContainsFunc(ran, func(r rules.Rule) bool { return r.Name == f.Name })
+	})
+	proven, problems := agentspec.ProveRules(edited, recorded, "--specs-dir")
+	all := slices.Concat(ran, proven)
+	slices.SortFunc(all, func(a, b rules.Rule) int { return cmp.Compare(a.Name, b.Name) }) // as files are
+	return append(withoutRuleFiles(b.Params.OwnerRules), all...), problems.Err(agentspec.Origin{})
 }
 
 func withoutRuleFiles(all []rules.Rule) []rules.Rule {

@@ -34,7 +34,9 @@ type checkedSpec struct {
 	Lookback int          `json:"lookback"`
 	Inputs   []specStream `json:"inputs,omitempty"`
 	Outputs  []specStream `json:"outputs,omitempty"`
-	// Warning names the outputs that have no effect.
+	// Examples is the number of a valid rule's examples, which all pass.
+	Examples int `json:"examples,omitempty"`
+	// Warning names the outputs that have no effect, or a pause that may be misplaced.
 	Warning string `json:"warning,omitempty"`
 	// Engines lists the engines in which taud can run it, with the protocols of the real binary.
 	Engines []string `json:"engines,omitempty"`
@@ -91,12 +93,16 @@ func checkSpec(file string) (checkedSpec, error) {
 		s.Warning, err = roleOf(file).CheckConfigured(file, string(src))
 	}
 	if err == nil && agentspec.IsRuleFile(filepath.Base(file), string(src)) {
-		err = rules.CheckFile(file, string(src), agentspec.LoadZone)
+		var r rules.Rule
+		r, err = rules.CheckFile(file, string(src), agentspec.LoadZone)
+		s.Warning = r.QuarantineNote()
+		s.Examples = rules.CountExamples(r.Spec)
 	}
 	if err != nil {
 		for _, f := range lang.Findings(err) {
 			s.Findings = append(s.Findings, f.Error())
 		}
+		s.Examples = 0
 		if s.Findings == nil {
 			s.Findings = []string{err.Error()}
 		}
@@ -153,6 +159,9 @@ func printChecked(w io.Writer, list []checkedSpec, asJSON bool) error {
 			continue
 		}
 		fmt.Fprintf(w, "%s: valid, look-back %d, engines %s\n", s.File, s.Lookback, strings.Join(s.Engines, ", "))
+		if s.Examples > 0 {
+			fmt.Fprintf(w, "examples: %d of %[1]d pass\n", s.Examples)
+		}
 		if s.Warning != "" {
 			fmt.Fprintln(w, "warning:", s.Warning)
 		}
