@@ -168,6 +168,7 @@ func (f *File) parseYAML(text []byte) ([]*File, error) {
 		return nil, err
 	}
 	f.text = strings.Split(string(text), "\n")
+	f.strayExamples = strayExamples(string(text))
 	var found []*yamlv3.Node
 	for _, resource := range all {
 		name := member(resource, "kind")

@@ -3,6 +3,7 @@ package manifest_test
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -143,5 +144,37 @@ func TestUnknownFieldOfARuleStillLetsAPodGuard(t *testing.T) {
 	}
 	if c, err := manifest.LoadToRun(path, config.Machine{Admitted: true}); err != nil || c.BadRules == nil {
 		t.Errorf("expected BadRules, found %v and %+v", err, c)
+	}
+}
+
+func TestExampleThatYAMLDropsIsRefused(t *testing.T) {
+	const (
+		head    = "rules:\n- name: a\n  for: 1h\n"
+		example = "# example: lost -> blocked"
+		block   = "  when: |\n    lost\n    " + example + "\n"
+	)
+	for rule, line := range map[string]int{
+		"  when: lost " + example:                        10,
+		"  when: lost # why #Example : lost => Blocked.": 10,
+		"  when: 'lost' # example: lost blocked\r\n":     10,
+		"  " + example + "\n  when: lost":                10,
+		"  when: lost\n    " + example:                   11,
+		"  when: | " + example + "\n    lost":            10,
+		block + "  " + example:                           13,
+		block:                                            0,
+		strings.ReplaceAll(block, "\n", "\r\n"):          0,
+		"  when: 'lost " + example + "'":                 0,
+		"  when: lost # example: after a loss":           0,
+		"  when: lost\n# example: 100 -> 1 %":            0,
+		"  when: lost\n# when: |\n#   " + example:        0,
+	} {
+		c, err := manifest.LoadToRun(withRisk(t, head+rule), config.Machine{})
+		if err != nil {
+			t.Fatalf("%q: expected that a daemon can guard, found %v", rule, err)
+		}
+		want := fmt.Sprintf("agent.yaml:%d: spec.risk.rules: this example would never run", line)
+		if found := fmt.Sprint(c.BadRules); line == 0 && c.BadRules != nil || line > 0 && !strings.Contains(found, want) {
+			t.Errorf("%q: expected an error in line %d, found %s", rule, line, found)
+		}
 	}
 }

@@ -7,19 +7,24 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
 )
 
 // CheckConfigured examines a spec that the user has configured. It returns an error if the text
-// means something else in Tau, or if spec 04 has an invariant that nothing reads. Any other output
-// without an effect gets a warning. A spec that can't run at all is left to whoever loads it.
+// means something else in Tau or has an example, or if spec 04 has an invariant that nothing reads.
+// Any other output without an effect gets a warning. A spec that can't run at all is left to whoever
+// loads it.
 //
 // Never call it for the specs of a ledger: a position whose specs are refused would be sold.
 func (id ID) CheckConfigured(name, text string) (warning string, err error) {
 	e, wiring := id.load(name, text)
 	if e == nil {
 		return "", nil
+	}
+	if err := refuseExamples(name, text); err != nil {
+		return "", err
 	}
 	info := e.Info()
 	var unread, mirrors []string
@@ -86,4 +91,16 @@ func noEffect(file string, outputs []string, remedy string) string {
 		names += fmt.Sprintf(" and %d more", len(outputs)-shown)
 	}
 	return fmt.Sprintf("%s: the outputs %s have no effect: "+remedy+", or remove them", file, names, "them")
+}
+
+// refuseExamples returns an error if one of the nine specs has an example, which its author would
+// take for a test that passes.
+func refuseExamples(name, text string) error {
+	for _, c := range rules.Comments(text) {
+		if c.IsTest() {
+			return fmt.Errorf("%s:%d: this example would never run, because examples belong in a rule file or in "+
+				"spec.risk.rules: remove it, and check this spec with taud spec prove", name, c.Line)
+		}
+	}
+	return nil
 }

@@ -123,3 +123,21 @@ func TestViolationsNameTheAddedInvariants(t *testing.T) {
 		}
 	}
 }
+
+func TestExampleInOneOfTheNineSpecsIsRefused(t *testing.T) {
+	for id, file := range map[contract.ID]string{
+		contract.Kernel: "v35_integrated.tau", contract.EntryAdapter: specs.EntryAdapter,
+	} {
+		for comment, refused := range map[string]bool{
+			"# example: lost -> blocked":   true,
+			"#Example : price low => buys": true,
+			"# Example: a low price buys":  false,
+			"# low -> buy":                 false,
+		} {
+			_, err := id.CheckConfigured("x", "\n"+comment+"\n"+specs.Bundled()[file])
+			if found := strings.HasPrefix(fmt.Sprint(err), "x:2: this example would never run"); found != refused {
+				t.Errorf("%s with %q: expected a refusal: %t, found %v", file, comment, refused, err)
+			}
+		}
+	}
+}
