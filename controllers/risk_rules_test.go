@@ -153,3 +153,32 @@ func TestMissingConfigMapOfFirstSpecsBlocksBuys(t *testing.T) {
 		t.Error("want buys once the edit is undone")
 	}
 }
+
+// An earlier operator has installed the rule, so the new one finds no edit.
+func TestUpgradeThatRefusesAnExampleBlocksBuysAndKeepsThePosition(t *testing.T) {
+	t.Parallel()
+	for comment, want := range map[string]string{
+		"# example: two bad trades\n":  "line 1: expected an example",
+		"# example: lost -> blocked\n": `fails at step 1, "lost -> blocked": buys are allowed`,
+	} {
+		w := newWorld(t)
+		cm := w.myRules()
+		w.must(w.c.Create(w.ctx, cm))
+		w.holding(withMySpecs)
+		pod := w.pod()
+		set := w.set()
+		delete(set.Annotations, desired.AnnotationInputs)
+		w.must(w.c.Update(w.ctx, set))
+		cm.Data["two-losses.tau"] = comment + configtest.TwoLosses
+		w.must(w.c.Update(w.ctx, cm))
+		w.upgradeOperator(nextImage)
+		w.settle()
+		w.expectStalled(v1alpha1.ReasonInvalidConfig, want)
+		if commands, _ := w.commands(); !commands.ReduceOnly || commands.Flatten {
+			t.Errorf("%s: want neither buys nor a sale, got %+v", want, commands)
+		}
+		if got := w.pod(); got.UID != pod.UID || got.DeletionTimestamp != nil || w.set().Generation != set.Generation {
+			t.Errorf("%s: expected the same pod and template, found a change", want)
+		}
+	}
+}

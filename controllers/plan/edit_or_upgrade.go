@@ -148,8 +148,12 @@ func (o *Observed) editedFrom() Inputs {
 }
 
 // limitsWait reports whether the user has edited spec.risk, spec.economics or spec.engine.specs, and
-// the current or the next pod lacks that edit.
+// the current or the next pod lacks that edit. A refused rule waits for an edit too, even if an earlier
+// operator accepted it, because it may not do what its author meant.
 func (o *Observed) limitsWait() bool {
+	if o.RulesRefused {
+		return true
+	}
 	installed := o.wantedIsApproved() && !o.outdated()
 	return !installed && (o.overtaken() || o.editedFrom().limits != o.Inputs.limits)
 }
