@@ -13,7 +13,7 @@ const (
 	RuleExit RuleEffect = "Exit"
 )
 
-// Rule is a rule of the agent's owner. See docs/reference/rules.md.
+// Rule is a rule of the agent's owner. See docs/trading/rules.md.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.when) != has(self.tau)",message="must set exactly one of when and tau"
 // +kubebuilder:validation:XValidation:rule="!(has(self.tau) && has(self.__for__))",message="for needs when; in tau, read the fact within(OUTPUT, DURATION)"

@@ -28,7 +28,7 @@ func withRisk(t *testing.T, risk string) string {
 }
 
 func TestRulesOfTheDocsAreProven(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/rules.md")
+	page, err := os.ReadFile("../../../docs/trading/rules.md")
 	if err != nil {
 		t.Fatal(err)
 	}

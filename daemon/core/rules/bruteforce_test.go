@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// This file judges rules by brute force, from the meaning that docs/reference/rules.md gives them. It uses
+// This file judges rules by brute force, from the meaning that docs/trading/rules.md gives them. It uses
 // neither the package's parser, nor its evaluator, nor its model.
 
 const (
