@@ -185,7 +185,7 @@ func noQuorum(v view) (string, string, bool) {
 }
 
 func quarantineMessage(td *v1alpha1.TauDaemon, r *v1alpha1.Report) string {
-	return quarantineCause(r) + ". " + capitalized(quarantineEnd(td, r.Quarantine))
+	return quarantineCause(r) + ". " + capitalized(quarantineEnd(td, r))
 }
 
 // quarantineCause returns the daemon's wording, or the code's meaning if the report lacks it.
@@ -202,7 +202,8 @@ func quarantineCause(r *v1alpha1.Report) string {
 }
 
 // quarantineEnd says whether the fault still lasts, and what ends the quarantine.
-func quarantineEnd(td *v1alpha1.TauDaemon, q v1alpha1.QuarantineReport) string {
+func quarantineEnd(td *v1alpha1.TauDaemon, r *v1alpha1.Report) string {
+	q := &r.Quarantine
 	state := cmp.Or(q.Status(), &v1alpha1.QuarantineStatus{}).FaultState()
 	release := "run kubectl tau resume " + td.Name + " --incident " + q.Incident
 	next := fault.Of(v1alpha1.ReasonQuarantined).Remedy
@@ -213,6 +214,8 @@ func quarantineEnd(td *v1alpha1.TauDaemon, q v1alpha1.QuarantineReport) string {
 		next = cmp.Or(fault.Of(q.Reason).Remedy, "review the cause") + ". Then " + release
 	case over:
 		next = "the quarantine ends by itself after a few more ticks"
+	case state == "":
+		next = cmp.Or(fault.QuarantineWait(r.HasBlock), next)
 	}
 	if state == "" {
 		return next

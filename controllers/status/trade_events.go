@@ -38,7 +38,7 @@ func Trading(o *plan.Observed, next *v1alpha1.TauDaemonStatus) (events []Event) 
 	before := o.TauDaemon.Status.Quarantine
 	if q := next.Quarantine; q != nil && (before == nil || before.Incident != q.Incident) {
 		message := blockNotice(r, string(reason.Quarantined), quarantineCause(r))
-		message += " " + capitalized(quarantineEnd(o.TauDaemon, r.Quarantine)) + "."
+		message += " " + capitalized(quarantineEnd(o.TauDaemon, r)) + "."
 		events = append(events, Event{warning, EventQuarantined, "Quarantine", message})
 	}
 	i := slices.IndexFunc(reachedLimits, r.HasBlock)

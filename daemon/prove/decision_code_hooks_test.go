@@ -284,6 +284,10 @@ func TestFaultInTheCoordinatorIsRefuted(t *testing.T) {
 					return next, d
 				},
 			}, Release, tiny},
+		{"a tick without a quorum counts as clean",
+			countsAsClean(func(_ *core.Observation, f *core.Facts) bool { return !f.Fresh.OK }), Release, tiny},
+		{"a tick without balances counts as clean",
+			countsAsClean(func(o *core.Observation, _ *core.Facts) bool { return o.Account.Err != "" }), Release, tiny},
 		{"a strategy that wants long overrules a stop",
 			Coordinator{Assess: func(p *core.Params, s *core.State, o *core.Observation) core.Facts {
 				f := core.Assess(p, s, o)
@@ -459,5 +463,18 @@ func holding(hold core.OutageHold) Coordinator {
 		wrong := *p
 		wrong.Outage.Hold = hold
 		return core.Assess(&wrong, s, o)
+	}}
+}
+
+// countsAsClean returns decision code that counts the selected ticks towards the end of a quarantine.
+func countsAsClean(selected func(*core.Observation, *core.Facts) bool) Coordinator {
+	return Coordinator{Decide: func(
+		p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts,
+	) (core.State, core.Decision) {
+		next, d := core.Decide(p, s, o, f, v)
+		if next.Quarantine.Active && len(d.Anomalies) == 0 && selected(o, &f) {
+			next.Quarantine.Clean = 1
+		}
+		return next, d
 	}}
 }

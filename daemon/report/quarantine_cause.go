@@ -27,8 +27,7 @@ func (r *Reporter) noteFault(e *loop.TickEvent) {
 	if !q.Active {
 		return
 	}
-	anomalies := e.Decision.Anomalies
-	found := r.noteCause(q, e.Boot, e.Obs, anomalies)
+	found := r.noteCause(q, e.Boot, e.Obs, e.Decision.Anomalies)
 	if !fault.Of(q.Reason).Persists {
 		return
 	}
@@ -36,9 +35,8 @@ func (r *Reporter) noteFault(e *loop.TickEvent) {
 	r.fault.FaultLasts = found || q.Reason == core.OracleStale && !e.Decision.Facts.Fresh.OK ||
 		q.Reason == core.OrderAmbiguous && e.Unresolved != nil
 	switch {
-	case r.fault.FaultLasts || len(anomalies) > 0: // With another fault, the agent is not ready for a release.
+	case q.Clean == 0: // The tick has found a fault, or could not have seen one.
 		r.fault.FaultEndedMillis = 0
-	case q.Reason == core.NoVerdict && e.EngineNeverWorked: // A Tau binary that is starting may yet fail again.
 	case r.fault.FaultEndedMillis == 0:
 		r.fault.FaultEndedMillis = e.Obs.MS
 	}

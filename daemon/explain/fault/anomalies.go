@@ -45,6 +45,27 @@ func OfAnomaly(code string) Row {
 	return Of(code)
 }
 
+// QuarantineWait returns a clause that names what an automatic quarantine needs before it can count
+// clean ticks, or "" if it lacks nothing. hasBlock reports whether the agent has a block with a code.
+func QuarantineWait(hasBlock func(code string) bool) string {
+	for _, need := range []struct {
+		block Code
+		what  string
+	}{
+		{reason.StalePrices, "enough price sources agree"},
+		{reason.BalancesUnknown, "the account's balances are known"},
+		{reason.OrderUnresolved, "the last order has a final status"},
+		{reason.Reconciling, "every earlier order has a final status"},
+		{reason.EngineStarting, "the Tau binary runs"},
+		{reason.EngineUnavailable, "the Tau binary runs"},
+	} {
+		if hasBlock(string(need.block)) {
+			return "the quarantine ends by itself, but not before " + need.what
+		}
+	}
+	return ""
+}
+
 // anomalies has the rows of what a tick can find. Package explain describes one occurrence, with its figures.
 var anomalies = map[Code]Row{
 	// Warnings.

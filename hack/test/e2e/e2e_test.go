@@ -254,7 +254,7 @@ func recovered(t *testing.T, recs []*ledger.Record, clear uint64) {
 			t.Fatalf("a buy at tick %d, in quarantine", tick.Tick)
 		}
 		if on {
-			if clean++; !tick.Healthy {
+			if clean++; !tick.Healthy || !tick.Facts.Fresh.OK {
 				clean = 0
 			}
 		}
