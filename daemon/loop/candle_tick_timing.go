@@ -37,7 +37,7 @@ func (l *Loop) NextTick() time.Duration {
 	delay := closeDelay + l.Config.Tick.CandleOffset()
 	at := l.lastTick.boot + l.lastTick.wall.Truncate(interval).Add(interval+delay).Sub(l.lastTick.wall)
 	switch wall := l.Clock.Wall(); {
-	case live.Ready() && l.rechecker.candlesWait():
+	case live.Ready() && l.rechecker.barsWait():
 		return at + l.seriesWait()
 	case live.Ready():
 		return min(at, l.Clock.Boot()+wall.Truncate(interval).Add(delay).Sub(wall)) + l.seriesWait()

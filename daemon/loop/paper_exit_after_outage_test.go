@@ -22,6 +22,7 @@ func TestPaperExitThatLackedAPriceDoesNotWaitForTheNextTick(t *testing.T) {
 		t.Fatalf("want an exit that waits for a price, got the position %s", a.State().Position.Qty)
 	}
 	a.Price = agenttest.At("99")
+	a.Lease.Command.ReduceOnly = true // The agent would buy again when its quarantine ends.
 	a.Idle(2 * time.Minute)
 	if a.Holding() {
 		t.Error("want a sale soon after the prices have returned, got none")

@@ -20,7 +20,7 @@ func (l *Loop) responseWait() proposal.Wait {
 	// tick.
 	mayBuy := !l.state.Strategy.Unanswered.Held
 	switch {
-	case mayBuy && l.Candles != nil && l.rechecker.candlesWait():
+	case mayBuy && l.rechecker.barsWait():
 		return proposal.Postpone
 	case l.Executor.Exposed() && ticksTimePosition(l.Specs, &l.boot.Params):
 		return proposal.WaitInTick

@@ -88,6 +88,7 @@ type scriptedRun struct {
 	failure        strategy.Failure
 	warm           bool
 	price          string
+	block          core.Block
 	noCandles      bool
 	candleFailure  error
 	shown          string
@@ -179,6 +180,11 @@ func newScriptedRun(t *testing.T, spec string) *scriptedRun {
 		defer r.mu.Unlock()
 		return r.price
 	}
+	a.Gates = []loop.Gate{loop.GateFunc(func() core.Block {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return r.block
+	})}
 	a.Edit = func(c *config.Config) { c.Tick.Phase = 0 }
 	a.NewCandles = func(c *config.Config, s *core.State) proposal.Candles {
 		r.timeout = c.Strategy.Timeout
@@ -222,6 +228,8 @@ func (r *scriptedRun) start() {
 //	start, stop    starts the agent, or ends it as a crash does
 //	timer          makes the ticks follow a timer, and not the candles' close
 //	blocked        blocks buys, as a preflight that has not passed does
+//	unblocked      ends that block
+//	stepped        lets only ticks read the prices, as with simulated sources
 //	interval=1h    sets tick.interval
 //	price=100      sets the price
 //	candles=STATE  serves candles with "up", fails with "failing", and otherwise serves none
@@ -241,9 +249,8 @@ func (r *scriptedRun) do(word string) {
 			c.Tick.Phase = 0
 			c.Params.HoldIsProgress = false
 		}
-	case word == "blocked":
-		block := core.Block{Code: reason.PreflightNotPassed}
-		r.agent.Gates = []loop.Gate{loop.GateFunc(func() core.Block { return block })}
+	case word == "stepped":
+		r.agent.SteppedPrices = true
 	case name == "interval":
 		r.agent.Spec += "tick: {interval: " + value + "}\n"
 	default:
@@ -255,6 +262,10 @@ func (r *scriptedRun) set(name, value string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch name {
+	case "blocked":
+		r.block = core.Block{Code: reason.PreflightNotPassed}
+	case "unblocked":
+		r.block = core.Block{}
 	case "price":
 		r.price = value
 	case "candles":
@@ -410,6 +421,42 @@ func TestFirstSampledRequestIsRepeatedUntilThePodListens(t *testing.T) {
 		{"ends with the next bar", sampled + "tick: {interval: 10s}", "unreachable start 9s keep 19s",
 			topics{"calls": "0s, 4s, 8s, 10s", "answered": "10s history=1 missed=1 may=true"}},
 		{"no later request", sampled, "keep start 1m unreachable 1h1m", topics{"calls": "0s, 1h0m0s"}},
+	})
+}
+
+func TestSampledBarWaitsForTheEndOfAFault(t *testing.T) {
+	const (
+		sampled = "strategy: {candles: Sampled}\n" + everyHour
+		fifth   = "strategy: {candles: Sampled, every: 5}\ntick: {interval: 10s}"
+	)
+	runScripts(t, []scripted{
+		{"buys once", sampled, "blocked long start 10m1s unblocked 50m", topics{
+			"answered": "10m4s history=0 missed=0 may=true", "trades": "10m4s buy Kernel", "ticks": "0s, 10m4s",
+		}},
+		{"with simulated prices", sampled, "stepped blocked long start 1s unblocked 50m", topics{
+			"calls": "4s", "trades": "4s buy Kernel", "ticks": "0s, 4s",
+		}},
+		{"after a missed tick", sampled, "keep start 1m stop blocked long 1h30m start 1h30m1s unblocked 2h", topics{
+			"calls": "0s, 1h30m4s", "trades": "1h30m4s buy Kernel",
+		}},
+		{"only the newest bar counts", sampled, "keep start 1m blocked 3h1s long unblocked 3h50m", topics{
+			"answered": "0s history=0 missed=0 may=true, 3h0m4s history=2 missed=2 may=true",
+			"trades":   "3h0m4s buy Kernel",
+		}},
+		{"a holder is asked at once", sampled, "long start 1m blocked flat 1h1m", topics{
+			"trades": "0s buy Kernel, 1h0m0s sell StrategyFlat",
+		}},
+		{"after a restart", sampled, "unreachable start 1s stop blocked start 10s long 1m2s unblocked 5m",
+			topics{"calls": "0s, 1m5s", "trades": "1m5s buy Kernel"}},
+		{"a bar of several short ticks", fifth, "blocked long start 55s unblocked 1m35s", topics{
+			"calls": "1m0s, 1m30s", "trades": "1m0s buy Kernel",
+		}},
+		{"a bar that is out of date", fifth, "blocked long start 45s price= unblocked 1m35s price=100 2m25s", topics{
+			"calls": "2m20s",
+		}},
+		{"a short bar does not wait", sampled + "tick: {interval: 10s}", "blocked long start 15s", topics{
+			"answered": "0s history=0 missed=0 may=false, 10s history=0 missed=0 may=false",
+		}},
 	})
 }
 

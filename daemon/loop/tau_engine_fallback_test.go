@@ -384,3 +384,21 @@ func TestWithTauAFailedStartSellsAndIsTheFirstAnomaly(t *testing.T) {
 	r.Crash()
 	r.CheckReplay()
 }
+
+func TestFirstSignalBuysOnceTheBinaryHasStartedLong(t *testing.T) {
+	tier.Long(t)
+	for name, stepped := range map[string]bool{"real prices": false, "simulated prices": true} {
+		t.Run(name, func(t *testing.T) {
+			g := newGuarded(t, "tick: {interval: 24h}")
+			g.SteppedPrices = stepped
+			withStartingDouble(g.Agent, config.Engine{Type: config.EngineTau, KernelOnly: true}, time.Minute,
+				"TAU_DOUBLE_START", "2s")
+			g.Start()
+			g.Tick(1)
+			await(g.Agent, "the binary's start", func() bool { return available(g.Agent) })
+			g.Idle(5 * time.Second)
+			g.expect(g.Holding() && g.State().Tick <= 2, "a buy by the second tick")
+			g.CheckReplay()
+		})
+	}
+}

@@ -128,7 +128,7 @@ func (b *Bars) Next(wantsHistory bool) (bar Bar, history []Bar, missed int) {
 	n := len(b.last)
 	unsent := b.unsent
 	since := b.since
-	b.since = sample{}
+	b.since = b.open // A request that was skipped may be made up for when the next bar has begun.
 	b.unsent = 0
 	missed = max(unsent-1, 0)
 	switch {
