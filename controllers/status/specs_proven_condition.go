@@ -2,6 +2,7 @@ package status
 
 import (
 	"cmp"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -35,8 +36,9 @@ func specsProven(v view) metav1.Condition {
 	}
 	c.Reason = cmp.Or(s.Outcome, v1alpha1.ReasonProving)
 	c.Message = s.Detail
-	if proof.Outcome(s.Outcome) == proof.Refuted { // Its detail is a table of many lines.
-		c.Message = "to see how the specs can break a safety property, run kubectl tau status " +
+	if proof.Outcome(s.Outcome) == proof.Refuted { // Its detail is a summary, and a table of many lines.
+		summary, _, _ := strings.Cut(s.Detail, "\n")
+		c.Message = summary + "; to see how the property fails, run kubectl tau status " +
 			o.TauDaemon.Name + " --details"
 	}
 	switch outcome := proof.Outcome(s.Outcome); {

@@ -1,6 +1,6 @@
 // Package prove is the explicit-state model checker behind taud spec prove. It explores every
 // reachable state of the specs and of the daemon's own decision code. For each discipline, it
-// reports that the discipline holds in all states, or returns the shortest counterexample.
+// reports that the discipline holds in all states. It stops at the first counterexample.
 //
 //	report, err := prove.Prove(ctx, specs, limits, prove.Options{Audit: prove.DefaultAudit})
 //
@@ -107,9 +107,12 @@
 // vacuous, and lists the events that were reached. With shortened limits, an event counts as
 // reached if any abstract run reaches it.
 //
-// The search is breadth-first, so a counterexample has the fewest moves: ticks, steps, venue
-// responses and restarts. For a liveness violation, it is the shortest path to a cycle, followed by
-// the cycle. Tests replay the traces with core and the embedded engines.
+// A buy must stay possible from every state, on a path without faults: see can_happen_again.go.
+//
+// The search takes the cheapest paths first. A move costs 1, and a move with a fault or a crash
+// costs faultCost. So a counterexample has few faults, and is the shortest with that many. For a
+// liveness violation, it is the path to a cycle, followed by the cycle. Tests replay the traces with
+// core and the embedded engines.
 //
 // # What is not proven
 //

@@ -53,10 +53,8 @@ func TestEditedSpecsGetTheSameInputsFromMergedChoicesLong(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Run then stops at the first state.
 	x.auditRate = 0
-	x.only = Watch
-	err = x.run(t.Context())
+	err = x.begin()
 	for id := uint32(0); err == nil && len(x.keys) < 20_000; id++ {
 		err = x.expand(id)
 	}

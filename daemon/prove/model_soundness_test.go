@@ -36,7 +36,10 @@ func TestRandomRunsStayWithinWhatWasExploredLong(t *testing.T) {
 					t.Fatalf("expected the limits to be cut, found %+v: %v", x.explored.limits, err)
 				}
 			}
-			if err := x.run(context.Background()); err != nil {
+			if err := x.begin(); err != nil {
+				t.Fatal(err)
+			}
+			if err := x.search(context.Background(), 0); err != nil {
 				t.Fatal(err)
 			}
 			rng := rand.New(rand.NewPCG(1, 2))

@@ -3,9 +3,14 @@ package prove
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 )
+
+// toHoldLonger is the remedy for an edit that extends the kernel's own timer, or the one in spec 04.
+const toHoldLonger = "a kernel without the input hold_expired must sell after three ticks; " +
+	"to hold longer, start from specs/kernel/v35_long_hold.tau, which follows risk.maxPositionTicks"
 
 // monitorState is a state of a monitor, a spec that watches for violations, while it is explored on
 // its own. It includes the history that is needed to check the monitor's outputs.
@@ -86,8 +91,11 @@ func breaches(w monitorState, row uint32, verdict contract.Bits) (monitorState, 
 		echo && (buy || w.hist.bought && !exited),
 	} {
 		if broken && (verdict.Has(i) || verdict.Has(7)) && why == "" {
-			why = fmt.Sprintf("%s of 04 is broken, and 04 reports %s", contract.InvariantMonitor.Output(i),
-				contract.InvariantMonitor.Text(verdict))
+			name := contract.InvariantMonitor.Output(i)
+			why = fmt.Sprintf("the last row breaks the invariant %s, and 04 does not report that", name)
+			if name == "timeout_exit" && !longHold {
+				why += "; " + toHoldLonger
+			}
 		}
 	}
 	switch {
@@ -153,12 +161,52 @@ func (x *explorer) monitorTrace(id contract.ID, rows []uint32) (*Trace, error) {
 			return nil, err
 		}
 		state = s.next
-		step := Step{Move: "input", Outputs: id.Text(contract.Bits(s.out))}
-		for i := range x.automata.specs[id].bits {
-			step.Inputs = append(step.Inputs, uint64(row>>i&1))
+		step := Step{
+			Move:    "input",
+			Inputs:  bitsOf(row, x.automata.specs[id].bits),
+			Outputs: id.Text(contract.Bits(s.out)),
+			monitor: id,
 		}
-		step.Text = fmt.Sprintf("row %d of %s: %v gives %s", i+1, id.File(), step.Inputs, step.Outputs)
+		step.Text = fmt.Sprintf("row %d of %s: %s: it reports %s", i+1, id.File(),
+			x.automata.describeRow(id, step.Inputs), x.automata.describeVerdict(id, contract.Bits(s.out)))
 		t.Steps = append(t.Steps, step)
 	}
 	return &t, nil
+}
+
+// describeRow names the streams that are 1 in a monitor's inputs.
+func (b *automata) describeRow(id contract.ID, row []uint64) string {
+	a := b.specs[id]
+	b.monitors[id].Encode(row, a.in)
+	var on []string
+	for i, stream := range a.engine.Info().Inputs {
+		if a.in[i] == 1 {
+			on = append(on, stream.Name+"=1")
+		}
+	}
+	if len(on) == 0 {
+		return "every input is 0"
+	}
+	return strings.Join(on, " ") + ", the other inputs 0"
+}
+
+// describeVerdict says what a monitor's outputs report.
+func (b *automata) describeVerdict(id contract.ID, verdict contract.Bits) string {
+	switch {
+	case id == contract.LivenessMonitor && verdict.Has(0):
+		return "a stall"
+	case id == contract.InvariantMonitor && verdict != invariantsHold:
+		names := contract.Violations(verdict, b.FailedInvariants(verdict))
+		return "a breach of " + strings.ReplaceAll(names, ",", ", ")
+	}
+	return "nothing"
+}
+
+// bitsOf returns the lowest n bits of a row, the lowest first. It is the inverse of rowOf.
+func bitsOf(row uint32, n int) []uint64 {
+	in := make([]uint64, n)
+	for i := range in {
+		in[i] = uint64(row >> i & 1)
+	}
+	return in
 }

@@ -22,7 +22,6 @@ func TestReportSaysWhatAKernelNeverReachesLong(t *testing.T) {
 	for _, c := range []struct {
 		name, kernel string
 		changes      [2]string // old and new text
-		more         [2]string
 		never        []string
 		trivial      []Discipline // the disciplines that are vacuous
 		vacuous      bool
@@ -32,7 +31,7 @@ func TestReportSaysWhatAKernelNeverReachesLong(t *testing.T) {
 			changes: [2]string{"ostate[t-1]' & iprice[t]' &", "ostate[t-1]' & iprice[t]' & iprice[t] &"},
 			never:   everything[:8], vacuous: true,
 			trivial: []Discipline{
-				Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops,
+				Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops, BuysAgain,
 			},
 		},
 		{
@@ -40,15 +39,14 @@ func TestReportSaysWhatAKernelNeverReachesLong(t *testing.T) {
 			changes: [2]string{"& ihold_expired[t]' & ononce[t-1]'", "& ihold_expired[t] & ononce[t-1]'"},
 			never:   everything[:8], vacuous: true,
 			trivial: []Discipline{
-				Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops,
+				Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops, BuysAgain,
 			},
 		},
 		{
-			name:    "V35 that ignores the target and never burns",
+			name:    "V35 that never burns",
 			kernel:  specs.KernelV35,
-			changes: [2]string{"ostate[t-1] & (iprice[t] & oholding[t-1])' &", "ostate[t-1] &"},
-			more:    [2]string{"(oburn_event[t]  = oprofit[t])", "(oburn_event[t]  = oprofit[t] & oprofit[t]')"},
-			never:   []string{"a sale at the target", "a sale by a stop", "a burn"},
+			changes: [2]string{"(oburn_event[t]  = oprofit[t])", "(oburn_event[t]  = oprofit[t] & oprofit[t]')"},
+			never:   []string{"a burn"},
 			trivial: []Discipline{Profit, Burned},
 		},
 	} {
@@ -56,12 +54,10 @@ func TestReportSaysWhatAKernelNeverReachesLong(t *testing.T) {
 			t.Parallel()
 			set := bundled(t, c.kernel)
 			text := set[kernelAt].Text
-			for _, change := range [][2]string{c.changes, c.more} {
-				if !strings.Contains(text, change[0]) {
-					t.Fatalf("expected %q in the kernel, found none", change[0])
-				}
-				text = strings.Replace(text, change[0], change[1], 1)
+			if !strings.Contains(text, c.changes[0]) {
+				t.Fatalf("expected %q in the kernel, found none", c.changes[0])
 			}
+			text = strings.Replace(text, c.changes[0], c.changes[1], 1)
 			set[kernelAt] = spec(set[kernelAt].Name, text)
 			r := prove(t, set, Limits{FailHoldTicks: 2, ClearTicks: 1, MaxPositionTicks: 4},
 				Options{Audit: DefaultAudit})

@@ -57,7 +57,7 @@ func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADisciplineLong(t *testi
 		"proven    timeout ", "proven    health aggregation ",
 		"proven    exclusivity ",
 		"proven    monotonic has_burned ", "proven    no position is trapped ", "proven    quarantine ends ",
-		"proven    witnesses agree ", "proven    monitors see ", "vacuous   stops ",
+		"proven    witnesses agree ", "proven    monitors see ", "vacuous   stops ", "proven    can buy again ",
 		"proven    exclusive\n", "proven    echo_exit\nproven    all\n",
 		"The proof leaves out the loss and trade limits, ",
 	} {
@@ -86,11 +86,11 @@ func TestSpecProvePrintsTheShortestTraceToABreachLong(t *testing.T) {
 	code, stdout, stderr := proveIn(t, dir, "--kernel", mine)
 	for _, want := range []string{
 		"REFUTED   freshness ",
-		"the kernel's state is on while prices are stale; the shortest trace:\n             1  the first boot\n",
-		"a buy of 2 is submitted\n",
-		"the process crashes, and recovers from the ledger\n", "  tick 2: no source responds",
-		": the kernel holds, InvariantBroken, ", "proven    nonce ",
-		"REFUTED   fresh_exec ", "open      nonce_ok ",
+		"stopped   at the first counterexample",
+		"the kernel's state is on while prices are stale\n             1  the first boot\n",
+		"a buy of 2 is submitted\n", "  tick 2: no source responds", ": the kernel holds, ",
+		"these invariants of 04_invariant_monitor_pack.tau fail: fresh_exec, ",
+		"mine.tau:62: at step 6, ostate is 1, and in the bundled spec it is 0\n",
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("expected %q, found\n%s", want, stdout)
@@ -113,8 +113,8 @@ func TestSpecProvePrintsTheShortestTraceToABreachLong(t *testing.T) {
 	if err := json.Unmarshal([]byte(stdout), &p); err != nil {
 		t.Fatalf("expected JSON: %v\n%s", err, stdout)
 	}
-	if code != 1 || p.States < 1000 || p.Transitions <= p.States || p.Seconds <= 0 || len(p.Verdicts) != 13 {
-		t.Errorf("expected exit 1, a time, thousands of states and 13 verdicts, found exit %d, %+v", code, p)
+	if code != 1 || p.States == 0 || p.Transitions <= p.States || p.Seconds <= 0 || len(p.Verdicts) != 14 {
+		t.Errorf("expected exit 1, a time, states and 14 verdicts, found exit %d, %+v", code, p)
 	}
 	v := p.Verdicts[0]
 	if v.Discipline != "freshness" || v.Proven || len(v.Trace.Steps) < 3 || v.Trace.Steps[1].Move != "tick" {
