@@ -26,21 +26,28 @@ type Rule struct {
 	// when is the condition under which the rule applies. For example, "lost and count(lost,
 	// since(won)) >= 2" is true when a trade loses for at least the second time in a row. Set
 	// either when or tau.
+	//
+	// To test the rule, write "when: |", and add a line such as "# example: lost -> allowed, 1h lost
+	// -> blocked" to that block. A rule that fails an example is invalid, and the agent then buys
+	// nothing. An example outside the block is a YAML comment, which never reaches the cluster.
 	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=512
+	// +kubebuilder:validation:MaxLength=2048
 	// +optional
 	When string `json:"when,omitempty"`
 
 	// for is how long the rule goes on applying after its condition in the field when was last
-	// true, such as 90m or 10d. By default, the rule applies only while the condition is true.
+	// true, such as 90m or 10d, and at most 366d. By default, the rule applies only while the
+	// condition is true.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=24
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h|d))+$') && self.matches('[1-9]')",message="must be a duration above 0 with a unit (ms, s, m, h or d) and without spaces, such as 90m or 10d"
 	// +optional
 	For string `json:"for,omitempty"`
 
 	// tau is the rule's condition written as a Tau spec, as an alternative to the field when. Each
 	// input of the spec is a yes-or-no fact about the agent, such as lost, which you give as the
-	// input's file name. The rule applies while the spec's output named ofire is 1.
+	// input's file name. The rule applies while the spec's output named ofire is 1. A comment that
+	// begins with "# example:" tests the rule, as in the field when.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=4096
 	// +optional

@@ -53,7 +53,7 @@ var sampleLines = map[string]int{
 	"17-risk-policy/5-another-market.yaml":           12,
 	"17-risk-policy/5-another-name.yaml":             12,
 	"17-risk-policy/5-higher-limit.yaml":             12,
-	"18-freqtrade-protections/agent.yaml":            22,
+	"18-freqtrade-protections/agent.yaml":            26,
 	"19-original-daemon/agent.yaml":                  21,
 	"20-ai-model/agent.yaml":                         15,
 	"20-ai-model/client.yaml":                        25,

@@ -121,8 +121,8 @@ type SpecsSource struct {
 	// configMapRef names a ConfigMap in the same namespace, whose keys are the names of your spec
 	// files. The file kernel.tau replaces the kernel. The files 01_profit_witness.tau to
 	// 08_exit_adapter.tau replace the specs of the same names. Any other .tau file must have an
-	// output named ofire, and is a rule that blocks buys while that output is 1. Other keys are
-	// rejected.
+	// output named ofire, and is a rule that blocks buys while that output is 1. A rule must pass
+	// the examples in its comments, and the other specs can't have examples. Other keys are rejected.
 	//
 	// The operator notices an edit within a minute, and replaces the pod. If a spec is invalid, the
 	// pod does not get it, and the agent becomes Stalled with the reason InvalidConfig. In mode

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -294,4 +295,31 @@ func TestReportSurvivesTheWire(t *testing.T) {
 	if found := got.Time().UnixMilli(); found != sent.UnixMilli {
 		t.Errorf("time: expected %d, found %d", sent.UnixMilli, found)
 	}
+}
+
+// An earlier CRD admitted any text as a rule's pause. The API server checks only values that change.
+func TestStoredRuleWithAnInvalidPauseBlocksNoUpdateOrDeletion(t *testing.T) {
+	c := envtest.Client(t)
+	td := create(t, func(td *v1alpha1.TauDaemon) {
+		td.Finalizers = []string{"example.org/keep"}
+		td.Spec.Risk.Rules = []v1alpha1.Rule{{Name: "pause", When: "lost", For: "1234567s"}}
+	})
+	key := client.ObjectKeyFromObject(td)
+	envtest.Corrupt(t, "taudaemons", key, `"for":"1234567s"`, `"for":"10 ticks"`)
+	must := func(what string, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatalf("%s: %v", what, err)
+		}
+	}
+	must("reading", c.Get(t.Context(), key, td))
+	td.Spec.Suspend = true
+	td.Spec.Risk.Rules = append([]v1alpha1.Rule{{Name: "first", When: "won", For: "1h"}}, td.Spec.Risk.Rules...)
+	td.Spec.Risk.Rules[1].Then = v1alpha1.RuleExit
+	must("an edit", c.Update(t.Context(), td))
+	td.Status.ObservedGeneration = td.Generation
+	must("the status", c.Status().Update(t.Context(), td))
+	must("the deletion", c.Delete(t.Context(), td))
+	must("the finalizer", c.Patch(t.Context(), td,
+		client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
 }

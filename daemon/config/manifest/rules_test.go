@@ -12,6 +12,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
@@ -175,6 +176,23 @@ func TestExampleThatYAMLDropsIsRefused(t *testing.T) {
 		want := fmt.Sprintf("agent.yaml:%d: spec.risk.rules: this example would never run", line)
 		if found := fmt.Sprint(c.BadRules); line == 0 && c.BadRules != nil || line > 0 && !strings.Contains(found, want) {
 			t.Errorf("%q: expected an error in line %d, found %s", rule, line, found)
+		}
+	}
+}
+
+// A host validates with the CRD and then compiles, so the CRD must refuse no pause that compiles.
+func TestCRDAdmitsEveryPauseThatCompiles(t *testing.T) {
+	for _, pause := range []string{
+		"1ms", "1.5d", "30m1h", "0h05m", "0.00001d", "31622400000ms", "366d",
+		"10 ticks", "10", "0s", "1w", "1 h", ".5h", "-1h", "1H", "367d",
+	} {
+		_, _, compileErr := (&rules.Source{When: "lost", For: pause}).Translate()
+		_, err := manifest.Load(withRisk(t, "rules: [{name: a, when: lost, for: '"+pause+"'}]"), config.Machine{})
+		if compileErr == nil && err != nil && strings.Contains(err.Error(), "rules[0].for") {
+			t.Errorf("%s: expected it to be admitted, found %v", pause, err)
+		}
+		if compileErr != nil && !strings.Contains(fmt.Sprint(err), "rules[0].for") {
+			t.Errorf("%s: expected a refusal, found %v", pause, err)
 		}
 	}
 }
