@@ -12,8 +12,13 @@ import (
 // rule is an element of spec.risk.rules.
 type rule struct {
 	Name, When, For string
-	Exit            bool
+	// Example has the steps of an example that the rule passes.
+	Example string
+	Exit    bool
 }
+
+// exampleMargin is how far the gain in an example is beyond the rule's limit.
+const exampleMargin = 0.01
 
 // protection has the keys that a rule can honour. A duration is in minutes or in candles.
 type protection struct {
@@ -50,6 +55,7 @@ func (t *translation) addProtection(index int, text []byte, trailing bool) {
 		return
 	}
 	window := duration(t.minutes(p.Lookback, p.LookbackCandles))
+	var earlierTrades string // the steps of the example before the trade that starts the pause
 	atLeast := func(event string, count int) string {
 		if p.TradeLimit != nil {
 			count = *p.TradeLimit
@@ -57,15 +63,18 @@ func (t *translation) addProtection(index int, text []byte, trailing bool) {
 		if count <= 1 {
 			return event
 		}
+		earlierTrades = fmt.Sprintf("%dx %s -> allowed, ", count-1, event)
 		return fmt.Sprintf("%s and count(%[1]s, %s) >= %d", event, window, count)
 	}
 
 	var when string
+	lastTrade := "sold"
 	switch p.Method {
 	case "CooldownPeriod":
 		when = "sold"
 	case "StoplossGuard":
 		when = atLeast("stopped", defaultStops)
+		lastTrade = "stopped"
 		if p.RequiredProfit != 0 {
 			t.refuse("protections[%d]: required_profit: expected 0, found %v, because a rule counts every stop; %s",
 				index, p.RequiredProfit, advice)
@@ -75,17 +84,20 @@ func (t *translation) addProtection(index int, text []byte, trailing bool) {
 		}
 	case "MaxDrawdown":
 		when = fmt.Sprintf("%s and fall(gain, %s) > %s", atLeast("sold", 1), window, percent(p.MaxDrawdown))
+		lastTrade = "sold gain " + percent(-p.MaxDrawdown-exampleMargin)
 	case "LowProfitPairs":
 		when = fmt.Sprintf("%s and sum(gain, %s) < %s", atLeast("sold", 1), window, percent(p.RequiredProfit))
+		lastTrade = "sold gain " + percent(p.RequiredProfit-exampleMargin)
 	default:
 		t.refuse("protections[%d]: expected CooldownPeriod, StoplossGuard, MaxDrawdown or LowProfitPairs, found %q; %s",
 			index, p.Method, advice)
 	}
 	if pause := t.minutes(p.Stop, p.StopCandles); pause > 0 {
 		t.Rules = append(t.Rules, rule{
-			Name: fmt.Sprintf("%s-%d", strings.ToLower(p.Method), index),
-			When: when,
-			For:  duration(pause),
+			Name:    fmt.Sprintf("%s-%d", strings.ToLower(p.Method), index),
+			When:    when,
+			For:     duration(pause),
+			Example: fmt.Sprintf("%s%s -> blocked, %s -> allowed", earlierTrades, lastTrade, duration(pause)),
 		})
 	}
 }

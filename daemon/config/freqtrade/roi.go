@@ -57,10 +57,15 @@ func (t *translation) addROIRule(row takeProfit, later []takeProfit) {
 	if len(later) > 0 {
 		when += " and held < " + duration(later[0].Ticks*t.Minutes)
 	}
+	example := "bought"
 	if row.ROI > -1 {
 		when += " and gain > " + percent(row.ROI)
+		example += " gain " + percent(row.ROI+exampleMargin)
+	}
+	if row.Ticks > 0 {
+		example += " -> holds, " + from
 	}
 	name := "roi-" + from
-	t.Rules = append(t.Rules, rule{Name: name, When: when, Exit: true})
+	t.Rules = append(t.Rules, rule{Name: name, When: when, Example: example + " -> sells", Exit: true})
 	t.note("minimal_roi %v after %s is the rule %s, which sells only at ticks", row.ROI, from, name)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/freqtrade"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
 )
 
 var options = freqtrade.Options{Python: "python3", File: "mine.py", Market: "BTC/USDT", FeeBps: 10}
@@ -29,7 +30,7 @@ func translate(t *testing.T, settings string) *freqtrade.Agent {
 	return agent
 }
 
-var comment = regexp.MustCompile(`#.*`)
+var comment = regexp.MustCompile(`#.*|\|`) // and the bar that begins a block
 
 func TestSettingsBecomeLevelsAndRules(t *testing.T) {
 	const stop = "stopLossBps: 1000 "
@@ -57,11 +58,17 @@ func TestSettingsBecomeLevelsAndRules(t *testing.T) {
 				"4h) > 20% for: 1h"},
 		{`"protections": [{"method": "LowProfitPairs", "lookback_period": 90, "stop_duration": 30}]`,
 			stop + "rules: - name: lowprofitpairs-0 when: sold and sum(gain, 90m) < 0% for: 30m"},
+		{`"protections": [{"method": "LowProfitPairs", "trade_limit": 2, "required_profit": 0.02}]`,
+			stop + "rules: - name: lowprofitpairs-0 when: sold and count(sold, 1h) >= 2 and sum(gain, 1h) < 2% " +
+				"for: 1h"},
 	} {
 		agent := translate(t, c.settings)
 		_, risk, _ := strings.Cut(comment.ReplaceAllString(string(agent.Manifest), ""), "maxDrawdownBps: 10000")
 		if got := strings.Join(strings.Fields(risk), " "); got != strings.TrimSpace(c.want) {
 			t.Errorf("%s:\nexpected %s\nfound    %s %q", c.settings, c.want, got, agent.Refused)
+		}
+		if found := rules.CountExamples(string(agent.Manifest)); found != strings.Count(c.want, "when:") {
+			t.Errorf("%s: expected an example for each rule, found %d", c.settings, found)
 		}
 		path := filepath.Join(t.TempDir(), "agent.yaml")
 		if err := os.WriteFile(path, agent.Manifest, 0o600); err != nil {
