@@ -29,6 +29,9 @@ const (
 	upgradeAllocations = 1.1
 )
 
+// leadershipTime is controller-runtime's default for how long a leader may fail to renew its Lease.
+const leadershipTime = 10 * time.Second
+
 // patience is how long the benchmark waits for daemons that have missed a goal.
 const patience = 90 * time.Second
 
@@ -160,12 +163,15 @@ func freezeAPIServer(t *testing.T, o *operator, daemons []*daemon) {
 	must(t, syscall.Kill(server, syscall.SIGCONT))
 	fmt.Printf("the API server was frozen for %v\n", *freeze)
 	takeFailures()
-	o.revive()
+	if *freeze > leadershipTime {
+		await(t, "the operator's exit", o.revive) // It first tries to release its Lease, which needs the server.
+	}
 	expectAll(t, daemons, "were back", (*daemon).trading, recoveryTime)
 	takeFailures()
 	fmt.Println("for the duration of a Lease after that")
 	time.Sleep(leaseDuration)
 	expectFewFailures(t)
+	o.awaitIdle()
 }
 
 // deleteAgents deletes flat Live agents, each of which must first confirm that it holds nothing.
@@ -176,4 +182,10 @@ func deleteAgents(t *testing.T, daemons []*daemon) {
 	expectAll(t, daemons, "let their deletion finish", func(d *daemon) bool {
 		return apierrors.IsNotFound(c.Get(t.Context(), client.ObjectKeyFromObject(d.agent), &v1alpha1.TauDaemon{}))
 	}, deletionTime)
+	for _, d := range daemons {
+		if td := (&v1alpha1.TauDaemon{}); c.Get(t.Context(), client.ObjectKeyFromObject(d.agent), td) == nil {
+			t.Errorf("%s is still there, as %s: %+v", td.Name, td.Status.State,
+				meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionReady))
+		}
+	}
 }
