@@ -101,6 +101,32 @@ func TestSpecCheckRefusesMistakesInARuleFile(t *testing.T) {
 	}
 }
 
+func TestSpecProveFailsForAnInvalidRuleFile(t *testing.T) {
+	manifest := filepath.Join(folder(t), "agent.yaml")
+	for _, c := range []struct {
+		file, text string
+		code       int
+		want       string
+	}{
+		{"a.tau", oneLossPasses + twoLosses(), 0, "a.tau is a valid rule, which needs no proof; examples that pass: 1"},
+		{"a.tau", twoLosses("(ostart,", "(quarantined,"), 0, "use in_quarantine"},
+		{"a.tau", oneLossFails + twoLosses(), 1, "a.tau: the example in line 1 fails at step 1"},
+		{"a.tau", "ofire (", 1, "a.tau:1:"},
+		{"a.tau", "", 1, "a.tau:"},
+		{"a.tau", twoLosses("| ipause[t]", "| ipause[t] | ofire[t-1]"), 1, "block buys forever"},
+		{"my rule.tau", twoLosses(), 1, "name must have"},
+	} {
+		dir := t.TempDir()
+		put(t, dir, c.file, c.text)
+		for _, flags := range [][]string{nil, {"--json"}, {"--config", manifest}} {
+			code, _, stderr := runCLI(t, append([]string{"spec", "prove", dir}, flags...)...)
+			if code != c.code || !strings.Contains(stderr, c.want) {
+				t.Errorf("with %q: expected exit code %d and %q, found %d and %s", flags, c.code, c.want, code, stderr)
+			}
+		}
+	}
+}
+
 func TestCheckWarnsOfALookbackInAManifestsRule(t *testing.T) {
 	for back, want := range map[string]bool{"& olast[t-1]": false, "& olast[t-2]": true} {
 		dir := folder(t, inlineRule(twoLosses("& olast[t-1]", back)))
