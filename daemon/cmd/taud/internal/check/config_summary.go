@@ -62,7 +62,7 @@ func meaning(ctx context.Context, s *agent.Setup, used [][2]string) [][2]string 
 	lines = append(lines, budgetLines(c, full, known)...)
 	lines = append(lines, used...)
 	lines = append(lines, [2]string{"order size", orderSize(ctx, s) + cutClause(c, full, known)})
-	lines = append(lines, underTopic("round trip", roundTrip(c, full))...)
+	lines = append(lines, underTopic("round trip", roundTrip(c, full, known))...)
 	lines = append(lines, [][2]string{
 		{"position limit", largest},
 		{"holding period", holdingPeriod(s)},
@@ -205,13 +205,13 @@ func rate(perMinute float64) string {
 }
 
 // fullWorth returns the notional of the first buy before the loss limits cut it, and at most the
-// capital. For a fixed quantity, known is false if no price is known here, and worth is the capital.
+// capital. If no price is known here, the result is that of FullWorthAtAnyPrice.
 func fullWorth(ctx context.Context, s *agent.Setup) (worth fixed.Value, known bool) {
 	p := &s.Config.Params
 	if price, source := firstPrice(ctx, s); source != "" {
 		return min(FullWorthAt(p, price), p.Capital), true
 	}
-	return FullWorthAtAnyPrice(p), p.TradeShareBps > 0
+	return FullWorthAtAnyPrice(p)
 }
 
 // percent formats basis points, such as 50 as "0.5 %".
@@ -251,8 +251,8 @@ func firstPrice(ctx context.Context, s *agent.Setup) (price fixed.Value, source 
 }
 
 // roundTrip describes the cost of a buy and a sell at the same price, and how many of them the total
-// loss limit pays for. full is as from fullWorth.
-func roundTrip(c *config.Config, full fixed.Value) []string {
+// loss limit pays for. full and known are as from fullWorth.
+func roundTrip(c *config.Config, full fixed.Value, known bool) []string {
 	costs := c.Params.Costs
 	rise, err := solver.RoundTrip(costs)
 	if err != nil {
@@ -265,7 +265,7 @@ func roundTrip(c *config.Config, full fixed.Value) []string {
 	}
 	fees, _ := CutWorth(&c.Params, full).MulBps(costs.FeeBpsBuy+costs.FeeBpsSell, fixed.Ceil) // at most 100 %
 	fees += 2 * costs.Gas
-	if fees <= 0 || !c.Params.Budget.IsSet() {
+	if !known || fees <= 0 || !c.Params.Budget.IsSet() {
 		return []string{text}
 	}
 	return []string{text, fmt.Sprintf("fees alone would use up the total loss limit in %s trades, at %s each",

@@ -38,7 +38,7 @@ func LargestBuy(c *config.Config, full fixed.Value, known bool) []string {
 	var size string
 	switch {
 	case !known && fit == full:
-		size = fmt.Sprintf("up to the capital, whose worst case of %s", money(p.WorstCase(fit, fixed.One, 0)))
+		size = "not known without a price, but not cut, because even the worst case of a buy of " + money(fit)
 	case !known:
 		size = fmt.Sprintf("up to %s; an order size that is worth more is cut, so that its worst case", money(fit))
 	case fit < full:

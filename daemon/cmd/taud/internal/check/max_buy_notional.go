@@ -6,14 +6,14 @@ import (
 )
 
 // FullWorthAtAnyPrice returns the most notional that the first buy can have before the loss limits
-// cut it.
-func FullWorthAtAnyPrice(p *core.Params) fixed.Value {
+// cut it. known is false if a quantity limits the buy, so that it may be worth far less.
+func FullWorthAtAnyPrice(p *core.Params) (worth fixed.Value, known bool) {
 	if p.TradeShareBps == 0 {
-		return p.Capital
+		return p.Capital, false
 	}
 	unlimited := *p
 	unlimited.Risk.MaxPositionQty = p.Capital // at a price of 1, it limits nothing
-	return FullWorthAt(&unlimited, fixed.One)
+	return FullWorthAt(&unlimited, fixed.One), p.Risk.MaxPositionQty == fixed.Max
 }
 
 // FullWorthAt returns the notional of the first buy at a price, before the loss limits cut it. It is

@@ -69,8 +69,8 @@ func (f *checkFlags) describePortfolio(ctx context.Context, p *terminal.Printer,
 			cooldowns.Add(s.Config, cooldown(s.Config))
 		}
 		limits.Add(s.Config, whenLimitsHold(s.Config))
-		full, _ := fullWorth(ctx, s)
-		costs.Add(s.Config, roundTrip(s.Config, full)...)
+		full, known := fullWorth(ctx, s)
+		costs.Add(s.Config, roundTrip(s.Config, full, known)...)
 		outages.Add(s.Config, outageRule(s.Config))
 		approvals.Add(s.Config, approvalTerms(s.Config)...)
 		for exchange, load := range agent.Loads(s.Config) {
@@ -125,42 +125,84 @@ type Stakes struct {
 	unlimited, unpriced, cut, stopped bool
 	// followsPrice is true if a buy has a fixed quantity, so that it costs more at a higher price.
 	followsPrice bool
+	// quantity is the most that the buy of an unpriced agent gets, in base units. It is 0 for
+	// several.
+	quantity fixed.Value
 }
 
 // StakesOf returns the stakes of one agent. full and known are as from fullWorth.
 func StakesOf(p *core.Params, full fixed.Value, known bool) Stakes {
 	buy := CutWorth(p, full)
-	return Stakes{
+	s := Stakes{
 		Capital: p.Capital, PerDay: p.Budget.PerDay, Total: p.Budget.Total, buy: buy,
 		unlimited: !p.Budget.IsSet(), unpriced: !known, cut: buy < full, stopped: p.SizingStopBps() > 0,
 		followsPrice: p.TradeShareBps == 0 && buy == full && full < p.Capital,
 	}
+	if !known {
+		s.quantity = cmp.Or(p.TradeQty, p.Risk.MaxPositionQty)
+	}
+	return s
 }
 
 // ExposureLines says how much of the capital can be in coins at once, and what a gap can then cost.
 func (s *Stakes) ExposureLines(u explain.Units) [][2]string {
+	if s.unpriced {
+		return s.unpricedLines(u)
+	}
 	buy := u.Money(s.buy.String())
 	invested := "at most " + buy + " at once"
 	if s.followsPrice {
-		invested = buy + " at today's price"
+		invested = buy + " at the first simulated or recorded price"
 	}
 	invested += ", of a capital of " + u.Money(s.Capital.String())
 	if s.cut {
 		invested += "; your loss limits cap each buy"
 	}
-	crash := "if the price falls to 0, you lose all " + buy
-	if s.stopped {
-		crash = "if the price jumps past the stop, you can lose up to all " + buy
-	}
-	if s.stopped && !s.unlimited && s.buy > s.PerDay {
+	crash := s.crash("all " + buy)
+	if s.mayExceedDailyLimit() {
 		crash += ", in spite of the daily loss limit of " + u.Money(s.PerDay.String())
 	}
 	return [][2]string{{"invested", invested}, {"in a crash", crash}}
 }
 
+// unpricedLines is ExposureLines if the cost of a buy depends on a price that is not known.
+func (s *Stakes) unpricedLines(u explain.Units) [][2]string {
+	invested := "an amount that depends on prices that are not known yet"
+	if s.quantity > 0 {
+		quantity := u.Quantity(s.quantity.String())
+		if u.Base == "" && s.quantity == fixed.One {
+			quantity += " unit"
+		} else if u.Base == "" {
+			quantity += " units"
+		}
+		invested = "up to " + quantity + ", at a price that is not known yet"
+	}
+	if s.cut {
+		invested += "; with your loss limits, at most " + u.Money(s.buy.String()) + " at once"
+	}
+	crash := s.crash("all that is invested")
+	if s.mayExceedDailyLimit() {
+		crash += ", which may be more than the daily loss limit of " + u.Money(s.PerDay.String())
+	}
+	return [][2]string{{"invested", invested}, {"in a crash", crash}}
+}
+
+func (s *Stakes) crash(loss string) string {
+	if s.stopped {
+		return "if the price jumps past the stop, you can lose up to " + loss
+	}
+	return "if the price falls to 0, you lose " + loss
+}
+
+func (s *Stakes) mayExceedDailyLimit() bool { return s.stopped && !s.unlimited && s.buy > s.PerDay }
+
 // Add adds the stakes of another agent. It returns an error on an overflow.
 func (s *Stakes) Add(other Stakes) error {
 	var errs [4]error
+	if s.Capital > 0 { // coins of two markets have no sum
+		other.quantity = 0
+	}
+	s.quantity = other.quantity
 	s.Capital, errs[0] = s.Capital.Add(other.Capital)
 	s.PerDay, errs[1] = s.PerDay.Add(other.PerDay)
 	s.Total, errs[2] = s.Total.Add(other.Total)
@@ -180,8 +222,10 @@ func (s *Stakes) cells(u explain.Units) string {
 		limits = "no limit\tno limit"
 	}
 	buy := u.Money(s.buy.String())
-	if s.unpriced {
+	if s.unpriced && s.cut {
 		buy = "up to " + buy
+	} else if s.unpriced {
+		buy = "not known yet"
 	}
 	return u.Money(s.Capital.String()) + "\t" + limits + "\t" + buy
 }

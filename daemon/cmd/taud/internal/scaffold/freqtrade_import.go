@@ -129,7 +129,8 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, portfolio *portfoli
 	for _, note := range agent.Notes {
 		fmt.Fprintln(out, "note:", note)
 	}
-	size := check.LargestBuy(cfg, check.FullWorthAtAnyPrice(&cfg.Params), true)
+	full, known := check.FullWorthAtAnyPrice(&cfg.Params)
+	size := check.LargestBuy(cfg, full, known)
 	fmt.Fprintln(out, "largest buy:", strings.Join(size, "\n  "))
 	// Suggest taud download, which prints the backtest's flags if there are several markets or
 	// series.

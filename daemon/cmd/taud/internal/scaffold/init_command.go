@@ -129,7 +129,8 @@ func printNextStep(out io.Writer, path, command string) error {
 	}
 	var total check.Stakes
 	for _, c := range configs {
-		if err := total.Add(check.StakesOf(&c.Params, check.FullWorthAtAnyPrice(&c.Params), true)); err != nil {
+		full, known := check.FullWorthAtAnyPrice(&c.Params)
+		if err := total.Add(check.StakesOf(&c.Params, full, known)); err != nil {
 			return err
 		}
 	}
