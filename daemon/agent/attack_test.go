@@ -29,9 +29,9 @@ const inboxToken = "9f86d081884c7d659a2feaa0c55ad015"
 
 // runWithInbox runs an agent with an inbox at that address until the test ends. It returns after the
 // first tick.
-func runWithInbox(t *testing.T, address string) (d *daemon, dir string) {
+func runWithInbox(t *testing.T, address string, more ...string) (d *daemon, dir string) {
 	t.Helper()
-	dir = folder(t, "strategy: {signal: null, inbox: {secretRef: {name: secret}}}")
+	dir = folder(t, append(more, "strategy: {signal: null, inbox: {secretRef: {name: secret}}}")...)
 	put(t, secretOf(dir), credential.Token, inboxToken)
 	o := localOptions(func() (*config.Config, error) {
 		c, err := listeningOn(dir, "127.0.0.1:0")()

@@ -24,11 +24,15 @@ type Point struct {
 	Held bool
 }
 
-// MissedEntries counts the long signals that came while flat but opened no position, for one
-// reason.
+// MissedEntries counts the buy signals that came while flat but opened no position, for one reason.
 type MissedEntries struct {
 	Code reason.Code `json:"code"`
-	// Reason is Code in words.
+	// Reason is Code in words, and Setting names the settings behind it, with their values.
 	Reason  string `json:"reason"`
-	Signals int    `json:"signals"`
+	Setting string `json:"setting,omitempty"`
+	// Buys counts a signal once, however long it lasts. Signals counts it at each tick.
+	Buys    int `json:"buys"`
+	Signals int `json:"signals"`
+
+	breach reason.Code // the limit, if Code is RiskLimit
 }

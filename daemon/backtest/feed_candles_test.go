@@ -93,10 +93,24 @@ func (s *script) run(t *testing.T, d *backtest.Data, changes ...string) (*backte
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want, got := summary.MissedEntries, report.MissedEntries; !slices.Equal(want, got) {
+	compareWithLedger(t, summary, report)
+	return summary, nil
+}
+
+// compareWithLedger checks that the report of a run's ledger counts skipped buys and rules as the
+// run did.
+func compareWithLedger(t *testing.T, run, report *backtest.Summary) {
+	t.Helper()
+	want := slices.Clone(run.MissedEntries)
+	for i := range want {
+		want[i].Setting = ""
+	}
+	if got := report.MissedEntries; !slices.Equal(want, got) {
 		t.Errorf("want the skipped buys %v in the ledger's report too, got %v", want, got)
 	}
-	return summary, nil
+	if want, got := run.Rules, report.Rules; !slices.Equal(want, got) {
+		t.Errorf("want the rules %+v in the ledger's report too, got %+v", want, got)
+	}
 }
 
 // story lists a run's trades as "candle@price", its open position, missed entries and quarantines.
@@ -218,7 +232,7 @@ func TestStrategyDoesNotSeeTheNextOpen(t *testing.T) {
 func TestBuiltInSignalSeesTheCloseAndFillsAtTheNextOpen(t *testing.T) {
 	d := hourly(t, "100,100,100,100", "110,110,100,100", "101,105,101,105", "104,104,104,104", "104,104,104,104")
 	got := story(run(t, buyer(t), d, t.TempDir()))
-	want := "2@101 to 3@104 target"
+	want := "2@101 to 3@104 target; 1 DataEnded; 1 NonceSet"
 	if got != want {
 		t.Errorf("expected %q, found %q", want, got)
 	}

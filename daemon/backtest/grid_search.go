@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 // Search runs many configurations over the recordings of a portfolio, without ledgers. The last part
@@ -134,6 +135,8 @@ type Result struct {
 	Ended int `json:"ended"`
 	// Warning has the codes of the warnings that touch a position, separated by commas.
 	Warning string `json:"warning,omitempty"`
+	// Rules has what each of the owner's rules did.
+	Rules []trades.RuleEffect `json:"rules,omitempty"`
 	// Markets has the result of each market.
 	Markets []MarketResult `json:"markets,omitempty"`
 
@@ -408,6 +411,7 @@ func (w worker) runMarket(ctx context.Context, m *Recording, o *Options) (_ *Sum
 func (r *Result) count(s *Summary) {
 	r.Trades += len(s.Trades)
 	r.Won += s.Won
+	r.Rules = trades.AddEffects(r.Rules, s.Rules)
 	r.notes = append(r.notes, s.Notes...)
 	r.Warning = joinCodes(r.Warning, s.touching())
 	if s.Stopped != nil {
@@ -482,6 +486,7 @@ func (r *Result) plus(o *Result, m *checked) {
 	r.BuyAndHold += o.BuyAndHold
 	r.Trades += o.Trades
 	r.Won += o.Won
+	r.Rules = trades.AddEffects(r.Rules, o.Rules)
 	r.Ended += o.Ended
 	r.Warning = joinCodes(r.Warning, o.Warning)
 	r.MaxDrawdownBps = max(r.MaxDrawdownBps, o.MaxDrawdownBps)

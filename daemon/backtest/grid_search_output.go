@@ -78,6 +78,15 @@ func (f *SearchResult) Print(w io.Writer) error {
 			return err
 		}
 	}
+	if len(all.Rules) > 0 {
+		b.WriteString("\nwhat the rules did out of sample\n")
+		t = tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+		printRules(t, "walk-forward", all.Rules)
+		printRules(t, "row 1", f.Tried[0].OutOfSample.Rules)
+		if err := t.Flush(); err != nil {
+			return err
+		}
+	}
 	_, err := io.WriteString(w, b.String())
 	return err
 }
@@ -132,7 +141,13 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 			header = append(header, part+"net_"+m.Name)
 		}
 	}
-	_ = c.Write(append(header, "warning")) // Flush keeps the error
+	header = append(header, "warning")
+	rules := f.ruleNames()
+	for _, name := range rules {
+		header = append(header, "out_of_sample_blocked_buys_"+name, "out_of_sample_sales_"+name,
+			"in_sample_blocked_buys_"+name, "in_sample_sales_"+name)
+	}
+	_ = c.Write(header) // Flush keeps the error
 	for _, t := range f.Tried {
 		row := slices.Clone(t.Values)
 		for _, r := range []*Result{&t.OutOfSample, &t.InSample} {
@@ -143,7 +158,11 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 				row = append(row, r.Markets[i].Net.String())
 			}
 		}
-		_ = c.Write(append(row, joinCodes(t.InSample.Warning, t.OutOfSample.Warning)))
+		row = append(row, joinCodes(t.InSample.Warning, t.OutOfSample.Warning))
+		for _, name := range rules {
+			row = slices.Concat(row, t.OutOfSample.ruleFields(name), t.InSample.ruleFields(name))
+		}
+		_ = c.Write(row)
 	}
 	c.Flush()
 	return c.Error()

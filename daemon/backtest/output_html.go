@@ -49,6 +49,7 @@ func Report(w io.Writer, name string, s *Summary) error {
 		"price":       func(t trades.Trade, v fixed.Value) string { return s.runOf(&t).price(v) },
 		"held":        func(t trades.Trade) string { return s.runOf(&t).held(t) },
 		"marketTable": s.marketTable, "describeMarkets": s.describeMarkets,
+		"span": span, "withSetting": withSetting, "pushed": func() bool { return s.pushed },
 		"exit":    trades.ExitLabel,
 		"ordinal": func(i int) int { return i + 1 },
 		"costs":   func(t trades.Trade) string { return s.money(t.Gross - t.Net) },

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/backtest"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
 // TestReportShowsEveryPartAndEscapesText also executes each optional part of the template,
@@ -25,7 +26,11 @@ func TestReportShowsEveryPartAndEscapesText(t *testing.T) {
 	s.Notes = []string{markup}
 	s.Strategy = &backtest.StrategyStats{Requests: 3, Missing: 1, Why: markup}
 	s.Data.Notes = []string{markup}
-	s.MissedEntries = []backtest.MissedEntries{{Reason: markup, Signals: 7}}
+	s.MissedEntries = []backtest.MissedEntries{{Reason: markup, Setting: markup, Buys: 2, Signals: 7}}
+	s.Rules = []trades.RuleEffect{
+		{Name: markup, Exit: true, BlockedBuys: 8, Sales: 9, Activations: 3, ActiveMS: 60_000},
+	}
+	s.Rejections = []backtest.Rejections{{Reason: markup, Setting: "a is 1", Buys: 3, Sells: 1}}
 	s.Releases = 2
 	s.RejectedOrders = 4
 	s.OpenQty = val("1.5")
@@ -55,6 +60,8 @@ func TestReportShowsEveryPartAndEscapesText(t *testing.T) {
 		"2 quarantines", "3 requests, 1 without a response", "forced</span>", "<td>0.25",
 		s.Ledger.Head, "strategy at entry",
 		"<dt>Sharpe</dt><dd class=\"\">n/a<small>less than a day of data", "<dt>economics.capital</dt>", "<td>7</td>",
+		"&lt;img src=x&gt;</td><td>8</td><td>9</td><td>3</td><td>1m</td>",
+		"3 buys and 1 sell, because &lt;img src=x&gt;; a is 1",
 		"Copyright (c) 2022 Leon Sorokin",
 	} {
 		if !strings.Contains(page.String(), want) {

@@ -119,6 +119,9 @@ func (s *Summary) printRun(w io.Writer) {
 	for i, q := range s.Quarantines {
 		row(first(i, "quarantines"), "%d, because %s (%s); that was %s of the run",
 			q.Incidents, explain.Meaning(q.Reason), v1alpha1.FaultReason(string(q.Reason)), share(q.Ticks, s.Ticks))
+		if q.Setting != "" {
+			row("", "%s", q.Setting)
+		}
 	}
 	if s.Releases > 0 {
 		row("", "%d released manually", s.Releases)
@@ -144,16 +147,20 @@ func (s *Summary) printFigures(w io.Writer) {
 	}
 	row("period", "%s", s.describePeriod())
 	row("trades", "%s closed, %s won", explain.Count(len(s.Trades)), explain.Count(s.Won))
-	if s.RejectedOrders > 0 {
-		row("orders", "%s filled, %s rejected", explain.Count(s.Buys+s.Sells), explain.Count(s.RejectedOrders))
-	}
 	for i, e := range s.Exits {
 		row(first(i, "  exits"), "%s: %s closed, %s won, net %s",
 			trades.ExitLabel(e.Reason), explain.Count(e.Trades), explain.Count(e.Won), s.gain(e.Net))
 	}
-	for i, m := range s.MissedEntries {
-		row(first(i, "skipped buys"), "%s (%s)", explain.Count(m.Signals), m.Reason)
+	if s.RejectedOrders > 0 {
+		row("orders", "%s filled, %s rejected", explain.Count(s.Buys+s.Sells), explain.Count(s.RejectedOrders))
 	}
+	for i, r := range s.Rejections {
+		row(first(i, "  rejected"), "%s", r)
+	}
+	for i, m := range s.MissedEntries {
+		row(first(i, "skipped buys"), "%s", m)
+	}
+	printRules(w, "rules", s.Rules)
 	if s.OpenQty > 0 {
 		row("open position", "%s", s.describePosition())
 	}

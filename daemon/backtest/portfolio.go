@@ -99,7 +99,7 @@ func addTotals(markets []Market, idle fixed.Value) (*Summary, error) {
 	}
 	s.ExposureBps /= int64(len(markets))
 	s.Ended = strings.Join(ended, "; ")
-	slices.SortStableFunc(s.MissedEntries, func(a, b MissedEntries) int { return cmp.Compare(b.Signals, a.Signals) })
+	slices.SortStableFunc(s.MissedEntries, byBuys)
 	return s, tooLarge(m.err)
 }
 
@@ -120,8 +120,15 @@ func (s *Summary) addCounts(of *Summary) {
 	s.RejectedOrders += of.RejectedOrders
 	s.Won += of.Won
 	s.Took += of.Took
+	s.Rules = trades.AddEffects(s.Rules, of.Rules)
+	s.pushed = s.pushed || of.pushed
+	for _, r := range of.Rejections {
+		s.Rejections = addRejections(s.Rejections, r)
+	}
 	for _, q := range of.Quarantines {
-		at := slices.IndexFunc(s.Quarantines, func(had Quarantines) bool { return had.Reason == q.Reason })
+		at := slices.IndexFunc(s.Quarantines, func(had Quarantines) bool {
+			return had.Reason == q.Reason && had.Setting == q.Setting
+		})
 		if at < 0 {
 			s.Quarantines = append(s.Quarantines, q)
 			continue
@@ -130,11 +137,14 @@ func (s *Summary) addCounts(of *Summary) {
 		s.Quarantines[at].Ticks += q.Ticks
 	}
 	for _, e := range of.MissedEntries {
-		at := slices.IndexFunc(s.MissedEntries, func(had MissedEntries) bool { return had.Reason == e.Reason })
+		at := slices.IndexFunc(s.MissedEntries, func(had MissedEntries) bool {
+			return had.Reason == e.Reason && had.Setting == e.Setting
+		})
 		if at < 0 {
 			s.MissedEntries = append(s.MissedEntries, e)
 			continue
 		}
+		s.MissedEntries[at].Buys += e.Buys
 		s.MissedEntries[at].Signals += e.Signals
 	}
 	if own := of.Strategy; own != nil {

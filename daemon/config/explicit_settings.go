@@ -1,6 +1,8 @@
 package config
 
 import (
+	"fmt"
+
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
@@ -25,4 +27,16 @@ func newWritten(s *v1alpha1.TauDaemonSpec) Written {
 		w.Venue = v1alpha1.ExchangeBinance
 	}
 	return w
+}
+
+// DescribeSetting returns a clause such as "risk.cooldownTicks is 8". path is as for --set. If the
+// value comes from the original daemon's TOML file, which has other names, the clause adds that key
+// and its line.
+func (c *Config) DescribeSetting(path, value string) string {
+	text := path + " is " + value
+	key := c.origin.Keys["spec."+path]
+	if line := c.origin.Lines["spec."+path]; key != "" && line > 0 {
+		text += fmt.Sprintf(", from %s in line %d", key, line)
+	}
+	return text
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
@@ -240,6 +241,8 @@ func TestMetricsGolden(t *testing.T) {
 	n.Report.Problems = []v1alpha1.Problem{{Code: "StrategyDown", Since: metav1.Unix(1_800_000_000, 0), NeedsFix: true}}
 	n.Equity = "10000.5"
 	n.DiskLow = true
+	n.Detail = "a tick"
+	n.Rules = []trades.RuleEffect{{Name: "old.tau", BlockedBuys: 3, Sales: 2, Active: true}, {Name: `a"\`}}
 	n.Anomalies = []string{"VenueUnreachable", "OracleStale", "VenueUnreachable"}
 	n.Sources = []Source{
 		{

@@ -7,6 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/report/trades"
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
 
@@ -31,6 +32,8 @@ type Snapshot struct {
 	Anomalies []string
 	// DiskLow is set if the free space of the ledger's disk is below the warning threshold.
 	DiskLow bool
+	// Rules is what the owner's rules have done since the daemon began to tick.
+	Rules []trades.RuleEffect
 	// Preflight holds the checks of a Live daemon's last preflight.
 	Preflight preflight.Result
 	// Why explains in one sentence the last tick's signal, and why no order was submitted.

@@ -53,6 +53,8 @@ type Totals struct {
 type Journal struct {
 	// Keep bounds the number of finished rows: older ones are dropped. 0 keeps all.
 	Keep int
+	// Rules is given each outcome. A caller that reads it must also give it the ticks.
+	Rules RuleCounter
 
 	rows    []Trade
 	dropped int
@@ -127,6 +129,7 @@ func (j *Journal) Change(ms int64, after *Books) {
 // and what earlier outcomes have booked.
 func (j *Journal) Outcome(ms int64, order *core.Intent, out *core.Outcome, after *Books) {
 	j.count(order, out)
+	j.Rules.Outcome(&order.Action, out)
 	switch {
 	case j.gap != "":
 		j.bridge(ms, after, out)
@@ -139,20 +142,31 @@ func (j *Journal) Outcome(ms int64, order *core.Intent, out *core.Outcome, after
 }
 
 func (j *Journal) count(order *core.Intent, out *core.Outcome) {
-	executed := len(out.Fills) > 0 || order.Booked.Qty > 0
 	switch t := &j.totals; {
-	case out.Side == core.Burn || !out.Result.Final():
-	case executed && out.Side == core.Buy:
-		t.Buys++
-	case executed:
-		t.Sells++
-	case out.Result == core.NotFound: // it never arrived
+	case Unfilled(order, out):
+		t.Rejected++
+		if out.Side == core.Buy {
+			t.UnfilledBuys++
+		}
+	case !out.Result.Final() || !executed(order, out):
 	case out.Side == core.Buy:
-		t.Rejected++
-		t.UnfilledBuys++
-	case order.Trigger == 0 || out.Result == core.Rejected: // a cancelled stop has done its job
-		t.Rejected++
+		t.Buys++
+	case out.Side == core.Sell:
+		t.Sells++
 	}
+}
+
+func executed(order *core.Intent, out *core.Outcome) bool {
+	return len(out.Fills) > 0 || order.Booked.Qty > 0
+}
+
+// Unfilled reports whether an outcome ends an order that counts in Totals.Rejected. An order that
+// never arrived does not count, and neither does a cancelled exchange stop, which has done its job.
+func Unfilled(order *core.Intent, out *core.Outcome) bool {
+	if out.Side == core.Burn || !out.Result.Final() || out.Result == core.NotFound || executed(order, out) {
+		return false
+	}
+	return order.Trigger == 0 || out.Result == core.Rejected
 }
 
 // charge adds an outcome's fees and gas to a row, and returns what they took from the cash.

@@ -22,6 +22,8 @@ type order struct {
 	triggered bool
 	// wouldTrigger is set for a stop order that was rejected because the price was at its trigger.
 	wouldTrigger bool
+	// missedLimit is set if the price was worse than the order's limit.
+	missedLimit bool
 	// soldMS is the time of the missed candle that has filled a stop order, or 0.
 	soldMS int64
 
