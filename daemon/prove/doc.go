@@ -105,7 +105,8 @@
 //
 // A discipline can hold merely because its event never happens. The report then marks it as
 // vacuous, and lists the events that were reached. With shortened limits, an event counts as
-// reached if any abstract run reaches it.
+// reached if any abstract run reaches it, and a timeout also needs a hold that is long enough. Edited
+// specs must reach each event that the bundled ones reach: see removed_events.go.
 //
 // A buy must stay possible from every state, on a path without faults: see can_happen_again.go.
 //

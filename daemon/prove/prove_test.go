@@ -66,6 +66,12 @@ func requireProven(t *testing.T, r *Report) {
 	if !slices.Equal(r.Reached, want) || r.Vacuous != "" {
 		t.Errorf("expected %q to be reached, found %q; vacuous: %q", want, r.Reached, r.Vacuous)
 	}
+	// This pins what edited specs are compared with.
+	for e := range keptAfter {
+		if reached := !slices.Contains(r.Never, e.String()); reached != r.Limits.bundledReach(e) {
+			t.Errorf("expected bundledReach to be %t for %s", reached, e)
+		}
+	}
 	for _, v := range r.Verdicts {
 		if !v.Proven {
 			t.Errorf("expected %s to be proven, found a breach: %s", v.Discipline, v.Why)

@@ -23,7 +23,17 @@ const (
 	eventCount
 )
 
-var eventNames = [eventCount]string{
+// These events refine those above, and a report does not list them as reached.
+const (
+	// lateBurn is a burn for a sale later than the tick after the buy. A kernel whose record of the
+	// entry price is wrong from the second tick on can still burn, but hardly ever does.
+	lateBurn = eventCount + iota
+	// keptAfter, plus a number of ticks from 0 to kernelHold, means that the kernel still wants its
+	// position that long after its buy.
+	keptAfter
+)
+
+var eventNames = [keptAfter]string{
 	BuyOrder:           "a buy",
 	TargetSale:         "a sale at the target",
 	TimeoutSale:        "a sale by timeout",
@@ -35,6 +45,7 @@ var eventNames = [eventCount]string{
 	AutoQuarantine:     "an Auto quarantine",
 	ManualQuarantine:   "a Manual quarantine",
 	DrawdownQuarantine: "a quarantine by drawdown",
+	lateBurn:           "a burn after a hold of more than one tick",
 }
 
 // String returns the event in words.
@@ -55,9 +66,13 @@ func (s *events) add(e Event, happened bool) {
 // represents. A sell is attributed to a cause only if no other cause applies at that tick. So a
 // kernel that ignores the price target never produces a TargetSale.
 func orderEvents(past trade, e *evidence) (s events) {
+	if out := &e.verdicts.Out; e.verdicts.Err == "" {
+		s.add(keptAfter+Event(past.held), out.State)
+		s.add(lateBurn, out.Burn && past.held > 1)
+	}
 	action := e.decision.Action
 	if action == nil {
-		return 0
+		return s
 	}
 	s.add(BuyOrder, action.Side == core.Buy)
 	s.add(BurnOrder, action.Side == core.Burn)
@@ -74,6 +89,21 @@ func orderEvents(past trade, e *evidence) (s events) {
 	s.add(FailureSale, failure && !target && !timeout && !stopped)
 	s.add(StopSale, stopped && !target && !timeout && !failure)
 	return s
+}
+
+// withoutEarlyTimeout returns s without TimeoutSale if the kernel never keeps a position until its
+// time is up under the limits l. The search lowers the holding limit to two ticks, so a kernel that
+// always sells after two would seem to sell by timeout. A run's history counts only to kernelHold, so
+// a longer hold than that stands for any.
+func (s events) withoutEarlyTimeout(l Limits, longHold bool) events {
+	longest := uint64(kernelHold - 1)
+	if longHold {
+		longest = kernelHold
+	}
+	if s.has(keptAfter + Event(min(l.MaxPositionTicks-1, longest))) {
+		return s
+	}
+	return s &^ (1 << TimeoutSale)
 }
 
 // quarantineEvents returns the kind of the active quarantine, if any, as an event for the report.

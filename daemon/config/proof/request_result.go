@@ -114,7 +114,8 @@ const (
 	Proven Outcome = "Proven"
 	// Refuted: a discipline has a counterexample.
 	Refuted Outcome = "Refuted"
-	// Vacuous: the kernel can never buy, so the proof shows nothing about trading.
+	// Vacuous: the properties hold, but the specs never buy, or never do something else that the
+	// bundled ones do, and no comment accepts that.
 	Vacuous Outcome = "Vacuous"
 	// NotChecked: the prover cannot cover these specs, however often it runs.
 	NotChecked Outcome = "NotChecked"
