@@ -33,9 +33,9 @@ func (s *ProofState) Running() bool {
 	return s.Request != nil && s.Status != nil && s.Status.Outcome == ""
 }
 
-// ProofBansBuys reports whether a Live daemon must buy nothing, because the prover has reached a verdict
-// other than Proven. After an upgrade, the pod that stays may run those very specs, with the proof of an
-// earlier prover.
+// ProofBansBuys reports whether a Live daemon must buy nothing, because the prover has reached a
+// verdict other than Proven. After an upgrade, the pod that stays may run those very specs, with the
+// proof of an earlier prover.
 func (o *Observed) ProofBansBuys() bool {
 	return !o.proven() && proof.Outcome(o.Proof.Status.Outcome).Final() && o.mode() == v1alpha1.ModeLive
 }

@@ -17,9 +17,9 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// TestWrongKernelNeverTradesLive gives a Live agent a kernel that ignores its stop-loss, one that buys
-// only once, and then a correct kernel of the user's own. Once the agent holds a position, it adds a rule
-// whose example fails.
+// TestWrongKernelNeverTradesLive gives a Live agent a kernel that ignores its stop-loss, one that
+// buys only once, and then a correct kernel of the user's own. Once the agent holds a position, it
+// adds a rule whose example fails.
 func TestWrongKernelNeverTradesLive(t *testing.T) {
 	t.Parallel()
 	const (
