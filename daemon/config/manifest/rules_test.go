@@ -174,7 +174,8 @@ func TestExampleThatYAMLDropsIsRefused(t *testing.T) {
 			t.Fatalf("%q: expected that a daemon can guard, found %v", rule, err)
 		}
 		want := fmt.Sprintf("agent.yaml:%d: spec.risk.rules: this example would never run", line)
-		if found := fmt.Sprint(c.BadRules); line == 0 && c.BadRules != nil || line > 0 && !strings.Contains(found, want) {
+		found := fmt.Sprint(c.BadRules)
+		if line == 0 && c.BadRules != nil || line > 0 && !strings.Contains(found, want) {
 			t.Errorf("%q: expected an error in line %d, found %s", rule, line, found)
 		}
 	}

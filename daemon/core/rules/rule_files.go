@@ -19,13 +19,14 @@ func IsFact(path string) bool {
 	return err == nil
 }
 
-// UnknownAgent returns the settings for a rule file that is checked without its agent: ticks of a second
-// and any spread, with which the most facts can be true. zone is Agent.Zone.
+// UnknownAgent returns the settings for a rule file that is checked without its agent: ticks of
+// a second and any spread, with which the most facts can be true. zone is Agent.Zone.
 func UnknownAgent(zone func(string) Zone) *Agent {
 	return &Agent{TickMS: 1000, MaxSpreadBps: 10_000, Zone: zone}
 }
 
-// CheckFile returns the rule of a file, or the first mistake that can be found without knowing its agent.
+// CheckFile returns the rule of a file, or the first mistake that can be found without knowing
+// its agent.
 func CheckFile(name, text string, zone func(string) Zone) (Rule, error) {
 	r, _, err := compile(&Source{Name: name, Tau: text}, UnknownAgent(zone))
 	return r, err
