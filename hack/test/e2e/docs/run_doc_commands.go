@@ -58,6 +58,7 @@ var notRun = map[string]string{
 	"sudo ":                   "it needs root and a running systemd",
 	"aws s3":                  "it needs a store; TestAuditOnARealStoreLong runs it from the page",
 	"ledger fetch --audit":    "it needs an archive; TestAuditOnARealStoreLong runs it from the page",
+	"spec prove no-burn":      "it takes 15 s of CPU; the tests of daemon/prove stop such edits",
 	"--namespace kagent":      "it needs kagent and a language model",
 	"ft-agent": "it needs freqtrade, which no test may contain; " +
 		"TestFreqtradeClassGivesItsSignalsLong uses a stand-in",
