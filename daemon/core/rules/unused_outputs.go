@@ -28,3 +28,16 @@ func UnreadOutputs(all []Rule) (warnings []string) {
 	}
 	return warnings
 }
+
+// HeldLongerThan returns the facts that are true only for a position older than ms, each as
+// "rule NAME: FACT".
+func HeldLongerThan(all []Rule, ms int64) (found []string) {
+	for i := range all {
+		for _, f := range all[i].facts {
+			if f.form == held && f.op[0] == '>' && f.bound > ms {
+				found = append(found, fmt.Sprintf("rule %s: %s", all[i].Name, f.text))
+			}
+		}
+	}
+	return found
+}

@@ -56,6 +56,7 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 	}
 	all = append(all, burnWarnings(s)...)
 	all = append(all, stretchedSpans(c)...)
+	all = append(all, beyondKernelTimer(s)...)
 	all = append(all, sourceWarnings(c)...)
 	if limit := c.Params.Costs.SlippageBps; c.Venue.Live != nil && !c.Params.Pool && limit < leastSlippageBps {
 		all = append(all, fmt.Sprintf("spec.economics.slippageBpsLimit: with %d, a buy fails whenever the exchange "+
