@@ -8,7 +8,7 @@ import (
 )
 
 // This file decides when the loop follows up on a live candle that the strategy has not answered. See
-// proposal/live_candle_requests.go and proposal/first_request_retry.go for the requests themselves.
+// proposal/live_candle_requests.go and proposal/sampled_bar_retry.go for the requests themselves.
 
 // followUpPause is the least time between the start of a tick and a follow-up.
 const followUpPause = time.Second

@@ -402,7 +402,7 @@ func TestFailedRequestIsRepeatedWithBackOff(t *testing.T) {
 	})
 }
 
-func TestFirstSampledRequestIsRepeatedUntilThePodListens(t *testing.T) {
+func TestFailedSampledRequestIsRepeated(t *testing.T) {
 	const (
 		sampled = "strategy: {candles: Sampled, silentTicks: 1}\n" + everyHour
 		holds   = "long start 1m stop unreachable start "
@@ -420,7 +420,11 @@ func TestFirstSampledRequestIsRepeatedUntilThePodListens(t *testing.T) {
 			topics{"trades": bought + ", 1m31s sell TakeProfit, 1m52s" + tooLate}},
 		{"ends with the next bar", sampled + "tick: {interval: 10s}", "unreachable start 9s keep 19s",
 			topics{"calls": "0s, 4s, 8s, 10s", "answered": "10s history=1 missed=1 may=true"}},
-		{"no later request", sampled, "keep start 1m unreachable 1h1m", topics{"calls": "0s, 1h0m0s"}},
+		{"a later request of a flat agent", sampled, "keep start 1m crash 1h10s long 1h50m",
+			topics{"calls": "0s, 1h0m0s, 1h0m20s", "trades": "1h0m20s buy Kernel"}},
+		{"not a holder's later request", sampled, "long start 1m unreachable 1h1m", topics{"calls": "0s, 1h0m0s"}},
+		{"not after a timeout", sampled, "keep=9h start 5m", topics{"calls": "0s"}},
+		{"not with short bars", sampled + "tick: {interval: 30s}", "crash start 29s", topics{"calls": "0s"}},
 	})
 }
 

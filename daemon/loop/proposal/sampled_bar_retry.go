@@ -7,23 +7,37 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
-// This file holds the rule for the only request with sampled bars that is repeated: the first of a
-// run, if the strategy's pod does not listen yet. That pod starts together with the daemon's, and
-// the next bar may be a day away.
+// This file holds the rule for repeating a failed request about a sampled bar, because the next bar
+// may be a day away. It applies to the first request of a run if the strategy's pod does not listen
+// yet, because that pod starts together with the daemon's. It also applies to any request of a flat
+// agent with long bars, except after a timeout: a repeat restarts a program, so one that loads slowly
+// would never be ready.
 //
 //  1. The request is repeated as for a live candle (see live_candle_requests.go), until the next bar is due.
 //  2. It counts as a missed response only after RequestLife.
 //  3. A late long buys for as long as that of a live candle, and never buys back a position that
 //     was sold meanwhile.
 
-// awaitPod begins the repeats, if they apply to the request that this tick sent at the given time.
-func (c *Collector) awaitPod(obs *core.Observation, sent time.Duration, wait Wait) {
-	first := !c.health.responded && c.health.failures == 1
-	if !first || c.Candles != nil || wait != WaitForLate || c.lastFailure() != strategy.NotListening {
+// beginRepeats begins the repeats, if they apply to the request that this tick sent at the given time.
+func (c *Collector) beginRepeats(obs *core.Observation, sent time.Duration, wait Wait) {
+	if c.proposal.Missing == "" || c.Candles != nil || wait != WaitForLate {
 		return
 	}
-	c.Bars.Resend(1)
+	failure := c.lastFailure()
+	podStarts := !c.health.responded && c.health.failures == 1 && failure == strategy.NotListening
+	mayMissBuy := c.LongBars && !c.State.Holds() && failure != strategy.TimedOut
+	if !podStarts && !mayMissBuy {
+		return
+	}
+	c.Bars.Resend(c.request.Missed + 1)
 	c.open = &openCandle{since: sent, sendAt: c.Clock.Boot() + connectPause, failure: c.proposal.Missing}
+	if failure != strategy.NotListening {
+		c.open.pause = firstRepeat
+		c.open.sendAt = c.Clock.Boot() + firstRepeat
+	}
+	if s, ok := c.Strategy.(remote); ok {
+		s.StartOver() // The strategy may have counted the bar already.
+	}
 	if !c.State.Holds() {
 		c.open.buyUntilMS = obs.MS + c.lateBuyMS()
 	}
