@@ -303,6 +303,16 @@ func (d disk) Space() (ledger.Space, error) {
 	return ledger.Space{Stop: d.world.during(diskFull)}, nil
 }
 
+func (d disk) Scrub(ctx context.Context, bytesPerSecond int64) error {
+	d.world.mu.Lock()
+	rots := d.world.during(diskRot)
+	d.world.mu.Unlock()
+	if rots {
+		return errors.New("a bit has changed")
+	}
+	return d.Ledger.Scrub(ctx, bytesPerSecond)
+}
+
 func (d disk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error) {
 	w := d.world
 	w.mu.Lock()

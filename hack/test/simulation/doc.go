@@ -280,6 +280,13 @@
 //
 //	go test ./hack/test/simulation -run 'BrokenDependency/private-key-wrong,kraken,24h' -args -trace
 //
+// # Quarantines
+//
+// In quarantine_test.go, every anomaly begins a quarantine, with ticks of 250 ms and of 24 h. The quarantine
+// must last as long as its fault. An automatic one must then end, and a manual one must not. Most causes run
+// on the loop alone, where specs can fail too, and where an outage of the prices or the balances hides the
+// end of the fault for a while.
+//
 // # Chains
 //
 // The venue uniswap is a chain with blocks of 12 s, or with the traits blocks2s and blocks250ms. Its pool
