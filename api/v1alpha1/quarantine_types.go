@@ -14,9 +14,9 @@ const (
 
 // QuarantineSpec configures how a quarantine ends.
 type QuarantineSpec struct {
-	// release selects how a quarantine ends. With Auto, it ends by itself after clearTicks ticks
-	// without a fault. With Manual, it lasts until you release the agent. Some causes, such as
-	// reaching the drawdown limit, always need a manual release.
+	// release selects how a quarantine ends. With Auto, it ends by itself after clearTicks clean
+	// ticks. With Manual, it lasts until you release the agent. Some causes, such as reaching the
+	// drawdown limit, always need a manual release.
 	//
 	// To release the agent, run kubectl tau resume NAME --incident ID, with the ID from
 	// status.quarantine.incident. Fix the cause first, or a new quarantine begins at once.
@@ -25,9 +25,13 @@ type QuarantineSpec struct {
 	// +optional
 	Release ReleasePolicy `json:"release,omitempty"`
 
-	// clearTicks is how many ticks in a row must pass without a fault before a quarantine ends by
-	// itself. If tick.interval is above 30s, the daemon runs these ticks 4 seconds apart, so that
-	// an agent with a long interval does not wait for days. Default: 10.
+	// clearTicks is how many clean ticks in a row end an automatic quarantine. A tick is clean if it
+	// finds no fault, enough price sources agree, the account's balances are known, and no order's
+	// status is awaited. If the agent uses the Tau binary, the binary must run too. Any other tick
+	// restarts the count, so a quarantine does not end during an outage.
+	//
+	// If tick.interval is above 30s, the daemon runs the clean ticks 4 seconds apart, so that an
+	// agent with a long interval does not wait for days. Default: 10.
 	// +kubebuilder:default=10
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=100000
