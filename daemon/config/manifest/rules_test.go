@@ -167,6 +167,8 @@ func TestExampleThatYAMLDropsIsRefused(t *testing.T) {
 		"  when: 'lost " + example + "'":                 0,
 		"  when: lost # example: after a loss":           0,
 		"  when: lost\n# example: 100 -> 1 %":            0,
+		"  when: lost # Example: buys are blocked.":      0,
+		"  when: lost # example: lost, 9m blocked":       10,
 		"  when: lost\n# when: |\n#   " + example:        0,
 	} {
 		c, err := manifest.LoadToRun(withRisk(t, head+rule), config.Machine{})
@@ -177,6 +179,36 @@ func TestExampleThatYAMLDropsIsRefused(t *testing.T) {
 		found := fmt.Sprint(c.BadRules)
 		if line == 0 && c.BadRules != nil || line > 0 && !strings.Contains(found, want) {
 			t.Errorf("%q: expected an error in line %d, found %s", rule, line, found)
+		}
+	}
+}
+
+func TestSettingOfARuleSetsItsExamplesAside(t *testing.T) {
+	f, err := manifest.Read(withRisk(t, `rules:
+- name: a
+  for: 1h
+  then: Exit
+  when: |
+    gain < -4% # example: bought gain -5% -> sells, 59m -> blocked, 1m -> allowed
+    or lost # why
+- {name: b, for: 1h, when: "lost # example: lost, 2h -> blocked"}`), config.Machine{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The example of b is wrong, so b is refused whenever its example runs.
+	b := manifest.Setting{Key: "spec.risk.rules[b].for", Value: "1m"}
+	for _, c := range []struct {
+		settings []manifest.Setting
+		refused  string
+	}{
+		{[]manifest.Setting{b, {Key: "risk.rules[0].for", Value: "2h"}}, ""},
+		{[]manifest.Setting{b, {Key: "risk.rules[a].then", Value: "null"}}, ""},
+		{[]manifest.Setting{{Key: "risk.rules[a].for", Value: "2h"}}, `the rule "b" has`},
+		{[]manifest.Setting{{Key: "risk.rules[1].when", Value: "won # example: -> blocked"}, b}, `the rule "b" has`},
+	} {
+		_, err := f.Config(c.settings...)
+		if (err == nil) != (c.refused == "") || !strings.Contains(fmt.Sprint(err), c.refused) {
+			t.Errorf("%v: expected a refusal with %q, or none if that is empty, found %v", c.settings, c.refused, err)
 		}
 	}
 }

@@ -82,13 +82,18 @@ func (c *Comment) resemblesTitle() bool { return spelling.Closest(c.title, []str
 // IsTest reports whether c has the title of an example, perhaps misspelled, and an arrow.
 func (c *Comment) IsTest() bool { return c.resemblesTitle() && strings.Contains(c.body, arrow) }
 
-// IsRuleTest reports whether c has such a title, and names a result of a rule after an arrow or as
-// its last word. That tells an example of a rule from one of any other setting.
+// IsRuleTest reports whether c has such a title, and names a result of a rule after an arrow, or at
+// the end of a step. That tells an example of a rule from prose, and from one of any other setting.
 func (c *Comment) IsRuleTest() bool {
-	words := splitWords(strings.ReplaceAll(strings.TrimRight(c.body, ". \r"), ",", " "))
+	words := splitWords(strings.NewReplacer(",", " ", ":", " ").Replace(strings.TrimRight(c.body, ". \r")))
 	for i, word := range words {
-		afterArrow := i > 0 && words[i-1] == arrow && spelling.Closest(word, results) != ""
-		if afterArrow || i == len(words)-1 && slices.Contains(results, word) {
+		if i == 0 {
+			continue
+		}
+		before := words[i-1]
+		afterArrow := before == arrow && spelling.Closest(word, results) != ""
+		afterStep := slices.Contains(changeWords, before) || isNumeric(strings.TrimPrefix(before, "-"))
+		if afterArrow || afterStep && i == len(words)-1 && slices.Contains(results, word) {
 			return c.resemblesTitle()
 		}
 	}
@@ -114,6 +119,15 @@ func examplesIn(text string) []Comment {
 
 // CountExamples returns the number of examples in a rule's when or Tau.
 func CountExamples(text string) int { return len(examplesIn(text)) }
+
+// WithoutExamples returns a rule's when or Tau without its examples.
+func WithoutExamples(text string) string {
+	for _, c := range slices.Backward(examplesIn(text)) {
+		line, _, _ := strings.Cut(text[c.Offset:], "\n")
+		text = text[:c.Offset-1] + text[c.Offset+len(line):]
+	}
+	return text
+}
 
 // WithoutComments returns a when without its comments. What remains keeps its line and column.
 func WithoutComments(when string) string {
