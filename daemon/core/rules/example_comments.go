@@ -129,6 +129,20 @@ func WithoutExamples(text string) string {
 	return text
 }
 
+// withoutExampleLines returns a spec as it was before lines with only an example were added to it.
+// Ledgers hold a digest of the result, so it must not follow the guesses of isMeantAsExample.
+func withoutExampleLines(spec string) string {
+	var kept strings.Builder
+	for line := range strings.Lines(spec) {
+		comment, isComment := strings.CutPrefix(strings.TrimSpace(line), "#")
+		comment = typography.Replace(strings.ToLower(strings.TrimSpace(comment)))
+		if !isComment || !strings.HasPrefix(comment, "example") || !strings.Contains(comment, arrow) {
+			kept.WriteString(line)
+		}
+	}
+	return kept.String()
+}
+
 // WithoutComments returns a when without its comments. What remains keeps its line and column.
 func WithoutComments(when string) string {
 	lines := strings.Split(when, "\n")
