@@ -52,7 +52,7 @@ type StrategySpec struct {
 	Every int32 `json:"every,omitempty"`
 
 	// timeout is how long a tick waits for the strategy's response. The default is half of
-	// tick.deadline. If the candles come from an exchange, the daemon still acts on a later
+	// tick.deadline. With candles or long sampled bars, the daemon still acts on a later
 	// response that arrives within a minute.
 	// +kubebuilder:validation:XValidation:rule="!self.contains('d') && duration(self) >= duration('1ms') && duration(self) <= duration('10m')",message="must be from 1ms to 10m"
 	// +optional

@@ -17,6 +17,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
 	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
 	"github.com/taudaemon/taudaemon/daemon/mcp"
@@ -60,11 +61,7 @@ func (d *daemon) startStrategy(c *config.Config) Strategy {
 	// The sandbox must block the port that the server really listens on, not the configured one.
 	bound := *c
 	bound.Report.Listen = d.server.Addr().String()
-	timeout := c.Strategy.Timeout
-	if c.Strategy.Candles != nil {
-		timeout = proposal.RequestLife(timeout)
-	}
-	s := NewStrategy(&bound, timeout, d.log)
+	s := NewStrategy(&bound, loop.RequestTime(c), d.log)
 	if s != nil {
 		d.closers.add(userStrategy, "the strategy", s.Close)
 	}

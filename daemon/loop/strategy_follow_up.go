@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
 )
 
@@ -12,6 +13,21 @@ import (
 
 // followUpPause is the least time between the start of a tick and a follow-up.
 const followUpPause = time.Second
+
+// RequestTime returns the timeout with which a running agent's strategy must be created. A request
+// about a candle or a long sampled bar may outlast its tick.
+func RequestTime(c *config.Config) time.Duration {
+	if c.Strategy.Candles != nil || hasLongBars(c) {
+		return proposal.RequestLife(c.Strategy.Timeout)
+	}
+	return c.Strategy.Timeout
+}
+
+// hasLongBars reports whether a response becomes overdue before the next bar is due. Otherwise the
+// wait for it would keep a silent strategy from being counted.
+func hasLongBars(c *config.Config) bool {
+	return barLength(c) > proposal.RequestLife(c.Strategy.Timeout)
+}
 
 // responseWait returns how long the loop can wait for the strategy's response at the moment.
 func (l *Loop) responseWait() proposal.Wait {

@@ -187,11 +187,10 @@ func newScriptedRun(t *testing.T, spec string) *scriptedRun {
 	})}
 	a.Edit = func(c *config.Config) { c.Tick.Phase = 0 }
 	a.NewCandles = func(c *config.Config, s *core.State) proposal.Candles {
-		r.timeout = c.Strategy.Timeout
+		r.timeout = loop.RequestTime(c)
 		if c.Strategy.Candles == nil {
 			return nil
 		}
-		r.timeout = proposal.RequestLife(r.timeout)
 		last := s.Strategy.LastAnswered(c.Tick.Interval.Milliseconds())
 		feed := &punctualFeed{interval: c.Tick.Interval, started: time.Now(), last: last, down: func() bool {
 			r.mu.Lock()
@@ -422,9 +421,30 @@ func TestFailedSampledRequestIsRepeated(t *testing.T) {
 			topics{"calls": "0s, 4s, 8s, 10s", "answered": "10s history=1 missed=1 may=true"}},
 		{"a later request of a flat agent", sampled, "keep start 1m crash 1h10s long 1h50m",
 			topics{"calls": "0s, 1h0m0s, 1h0m20s", "trades": "1h0m20s buy Kernel"}},
-		{"not a holder's later request", sampled, "long start 1m unreachable 1h1m", topics{"calls": "0s, 1h0m0s"}},
-		{"not after a timeout", sampled, "keep=9h start 5m", topics{"calls": "0s"}},
-		{"not with short bars", sampled + "tick: {interval: 30s}", "crash start 29s", topics{"calls": "0s"}},
+		{"a later request of a holder", sampled, "long start 1m crash 1h10s flat 1h50m",
+			topics{"calls": "0s, 1h0m0s, 1h0m20s", "trades": bought + ", 1h0m20s sell StrategyFlat"}},
+		{"one failure sells nothing", sampled, "long start 1m crash 1h10s keep 1h50m", topics{"trades": bought}},
+		{"a bar counts once", sampled + "strategy: {silentTicks: 2}", "long start 1m crash 2h5m",
+			topics{"trades": bought + ", 2h1m0s sell StrategyFlat"}},
+		{"after a timeout", sampled, "keep=9h start 10s long 5m", topics{"trades": "1m20s buy Kernel"}},
+		{"not with short bars", sampled + "tick: {interval: 1m}", "crash start 59s", topics{"calls": "0s"}},
+	})
+}
+
+func TestSlowResponseToASampledBarCounts(t *testing.T) {
+	const (
+		sampled = "strategy: {candles: Sampled, silentTicks: 1}\n" + everyHour
+		bought  = "0s buy Kernel"
+	)
+	runScripts(t, []scripted{
+		{"buys", sampled, "long=8s start 1s keep 50m", topics{"calls": "0s", "trades": "8s buy Kernel"}},
+		{"sells", sampled, "long start 1m flat=8s 1h5m", topics{"trades": bought + ", 1h0m8s sell StrategyFlat"}},
+		{"is not silent", sampled, "long start 1m keep=45s 3h5m", topics{"trades": bought}},
+		{"hangs", sampled, "long start 1m keep=9h 1h5m", topics{"trades": bought + ", 1h1m0s sell StrategyFlat"}},
+		{"delays no stop", sampled + "risk: {stopLossBps: 500}", "long start 1m keep=9h 1h10s price=88 1h50s",
+			topics{"trades": bought + ", 1h0m31s sell StopLoss"}},
+		{"not under a kernel's timer", sampled, "timer long start 1m keep=8s 1h5m",
+			topics{"trades": bought + ", 1h0m0s sell StrategyFlat"}},
 	})
 }
 
@@ -493,7 +513,7 @@ func TestStrategyIsDownAfterTwoMinutes(t *testing.T) {
 		{"fast ticks, always slow", sampled + "tick: {interval: 2s}", "keep=9s start 3m",
 			topics{"status": "0s starting, 2m0s too slow"}},
 		{"slow ticks, slow start", sampled + everyHour, "keep=9s start 1m keep 1h1m",
-			topics{"status": "0s starting, 2m0s too slow, 1h0m0s ok"}},
+			topics{"status": "0s starting, 9s ok"}},
 		{"slow ticks, and a pod that starts", sampled + everyHour, "unreachable start 30s keep 1h1m",
 			topics{"status": "0s starting, 32s ok"}},
 		{"slow ticks, and a pod that never listens", sampled + everyHour, "unreachable start 5m",
