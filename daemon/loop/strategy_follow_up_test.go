@@ -188,6 +188,11 @@ func newScriptedRun(t *testing.T, spec string) *scriptedRun {
 	a.Edit = func(c *config.Config) { c.Tick.Phase = 0 }
 	a.NewCandles = func(c *config.Config, s *core.State) proposal.Candles {
 		r.timeout = loop.RequestTime(c)
+		if r.timeout > c.Strategy.Timeout {
+			// A real request begins a moment after the wait for it. On the virtual clock, both would end at
+			// the same instant, and in either order.
+			r.timeout += time.Millisecond
+		}
 		if c.Strategy.Candles == nil {
 			return nil
 		}
