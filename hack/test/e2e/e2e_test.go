@@ -199,9 +199,10 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 	seen := time.Now()
 	exitOrdered(t, records(t, "stale"), uint64(td.Status.Quarantine.SinceTick), seen)
 	t.Log("\n" + kubectl(t, "-n", namespace, "get", "taudaemons"))
-	eventually(t, "stale", 60*time.Second, "a flat agent that waits for a quorum, and is not healthy",
+	pastClearTicks := pastTick(t, td.Status.Quarantine.SinceTick+30)
+	eventually(t, "stale", 90*time.Second, "a quarantine that lasts as long as the sources fail",
 		func(td v1alpha1.TauDaemon) bool {
-			return isRunning(td) && condition(td, v1alpha1.ConditionCanBuy).Reason == "StalePrices" &&
+			return pastClearTicks(td) && td.Status.Quarantine != nil && td.Status.Quarantine.FaultLasts &&
 				condition(td, v1alpha1.ConditionHealthy).Reason == string(core.OracleStale)
 		})
 
