@@ -180,11 +180,11 @@ func TestFaultThatNoSellDependsOnTrapsNoPositionLong(t *testing.T) {
 				c.Strategy.Exec = []string{"touch", ran}
 				c.Strategy.Timeout = time.Second
 			}
-			h.t.Cleanup(func() {
-				if countRecords(h.dir, "the program was not started") == 0 {
-					h.t.Error("expected the ledger to show that the program was not started")
-				}
-			})
+			// A flat agent that can't buy does not ask its strategy, so tick before the stop is hit.
+			held, _, err := h.run(1, func() {})
+			if !held || err != nil || countRecords(h.dir, "the program was not started") == 0 {
+				h.t.Errorf("expected a holder whose program was not started, found a position %t and %v", held, err)
+			}
 		},
 	} {
 		t.Run(why, func(t *testing.T) {

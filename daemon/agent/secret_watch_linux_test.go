@@ -175,7 +175,9 @@ oracle:
 			put(t, secret, credential.TokenDecimals, fmt.Sprintf("18 0x%040x", 0x30))
 			put(t, secret, credential.MaxOrder, fmt.Sprintf("1000000 0x%040x", 0x30))
 			put(t, secret, credential.AllowedMarkets, fmt.Sprintf("0x%040x/0x%040x", 0x20, 0x30))
+			// This chain fails the preflight, and only a short bar then reaches the strategy.
 			return configtest.Live + fmt.Sprintf(`economics: {gasUnitCost: "0.01"}
+tick: {interval: 15s, deadline: 15s}
 venue:
   uniswapV2: {secretRef: {name: secret}, rpcURL: $(node), chainID: 1, nativePrice: "0.000002",
     router: "0x%040x", base: "0x%040x", quote: "0x%040x", account: %q}
