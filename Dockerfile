@@ -2,7 +2,7 @@
 # demo-exchange is only for `make demo CLUSTER=current`.
 #
 # Go runs on the builder's processor and cross-compiles for --platform, so no emulator is needed.
-FROM --platform=$BUILDPLATFORM golang:1.26 AS build
+FROM --platform=$BUILDPLATFORM golang:1.27 AS build
 WORKDIR /src
 # An image with an older patch release of Go fetches the version of go.mod.
 ENV GOTOOLCHAIN=auto

@@ -1,9 +1,9 @@
 module github.com/taudaemon/taudaemon/hack/image
 
-go 1.26.7
+go 1.27.0
 
 require (
-	github.com/docker/cli v29.7.2+incompatible
+	github.com/docker/cli v29.10.2+incompatible
 	github.com/google/go-containerregistry v0.22.1
 )
 

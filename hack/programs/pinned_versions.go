@@ -114,12 +114,12 @@ var Compose = &Set{name: "compose", programs: []string{"docker-compose"}, conda:
 
 // All lists every set.
 var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, SeaweedFS, MinIO, ArgoCD, Compose, {
-	name: "golangci-lint", programs: []string{"golangci-lint"}, versionFlag: "version", oldest: "v2.12",
+	// It must be built with the project's version of Go, and conda-forge's build is older.
+	name: "golangci-lint", programs: []string{"golangci-lint"}, versionFlag: "version", oldest: "v2.16",
 	downloads: []download{
-		release("golangci/golangci-lint", "v2.12.2", "golangci-lint-2.12.2-"+platform+".tar.gz",
-			"golangci-lint-2.12.2-checksums.txt"),
+		release("golangci/golangci-lint", "v2.16.0", "golangci-lint-2.16.0-"+platform+".tar.gz",
+			"golangci-lint-2.16.0-checksums.txt"),
 	},
-	conda: []string{"golangci-lint=2.12.2"},
 	build: build{
 		module:   "hack/tools/lint",
 		minutes:  5,
@@ -165,9 +165,8 @@ var All = []*Set{Envtest, Etcd, Kubernetes, Helm, Prometheus, Alertmanager, Z3, 
 }, {
 	name: "mypy", programs: []string{"mypy"}, variable: "MYPY_DIR", conda: []string{"mypy=2.3.0", "python=3.11"},
 }, {
-	// ESLint needs a newer Node.js than Debian 12 has.
-	name: "node", programs: []string{"node", "npm"}, versionFlag: "--version", oldest: "v22.18",
-	conda: []string{"nodejs=22.22.3"},
+	name: "node", programs: []string{"node", "npm"}, versionFlag: "--version", oldest: "v26.0",
+	conda: []string{"nodejs=26.10.0"},
 }, {
 	// A mkdocs in PATH needs the theme Material in its own Python environment.
 	name: "mkdocs", programs: []string{"mkdocs"}, versionFlag: "--version", oldest: "v1.6",

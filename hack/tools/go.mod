@@ -1,6 +1,6 @@
 module github.com/taudaemon/taudaemon/hack/tools
 
-go 1.26.7
+go 1.27.0
 
 tool (
 	gotest.tools/gotestsum

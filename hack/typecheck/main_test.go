@@ -10,7 +10,7 @@ import (
 func TestCheckFindsWhatOnlyAnotherPlatformLacks(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, fstest.MapFS{
-		"go.mod":     {Data: []byte("module example\ngo 1.26")},
+		"go.mod":     {Data: []byte("module example\ngo 1.27")},
 		"a.go":       {Data: []byte("package a")},
 		"a_linux.go": {Data: []byte("package a\nconst onlyLinux = 1")},
 		"a_test.go":  {Data: []byte("package a\nfunc use() int { return onlyLinux }")},

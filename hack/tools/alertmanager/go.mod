@@ -1,6 +1,6 @@
 module github.com/taudaemon/taudaemon/hack/tools/alertmanager
 
-go 1.26.7
+go 1.27.0
 
 // Later versions than v0.31 do not compile from the module alone: it lacks their web page.
 tool github.com/prometheus/alertmanager/cmd/alertmanager

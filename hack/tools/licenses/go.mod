@@ -1,7 +1,7 @@
 // This module pins go-licenses, for a machine that has to build it: see hack/programs.
 module github.com/taudaemon/taudaemon/hack/tools/licenses
 
-go 1.26.7
+go 1.27.0
 
 tool github.com/google/go-licenses/v2
 
