@@ -67,6 +67,8 @@ func TestOnlyAnAnswerToTheQuestionIsAProposal(t *testing.T) {
 		`{"tick": 6, "want": "long"}`:                   "a different tick",
 		`{"want": "long"}`:                              "tick: expected 7",
 		`{"tick": "7", "want": "long"}`:                 "tick: expected the number 7",
+		`{"Tick": "7", "want": "long"}`:                 "tick: expected the number 7",
+		`{"tick": 7, "want": "long", "args": [1]}`:      "args: expected a list of strings",
 		`{"tick": 7, "want": "LONG!"}`:                  "long, flat or keep",
 		`{"tick": 7, "want": 1}`:                        "want: expected a string",
 		`long`:                                          "of something else",

@@ -213,8 +213,9 @@ func (r *response) parse(text []byte, tick uint64) (conditional, error) {
 				"review": "true or false",
 				"failed": "a string",
 			}
-			return conditional{}, fmt.Errorf("%s: expected %s, found a value of another type",
-				wrong.Field, expected[wrong.Field])
+			// The path has the response's own spelling, and the index of a list's item.
+			field, _, _ := strings.Cut(strings.ToLower(wrong.Field), ".")
+			return conditional{}, fmt.Errorf("%s: expected %s, found a value of another type", field, expected[field])
 		}
 		return conditional{}, fmt.Errorf(
 			`expected a response such as {"tick": %d, "want": "long"}, found %d bytes of something else`,

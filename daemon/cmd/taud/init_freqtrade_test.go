@@ -355,7 +355,7 @@ func TestInitNamesAllThatItCannotHonourLong(t *testing.T) {
 		},
 		"    def populate_entry_trend(self, frame, _): return frame['rsi']":            {"with KeyError('rsi')"},
 		"    def custom_exit(self, pair, **_): self.dp.get_pair_dataframe(pair, '5m')": {"the 5m candles of BTC/USDT"},
-		"class Other(ByVolume): pass":                                                  {"ByVolume, Other", "--class"},
+		"class Other(ByVolume): pass": {"ByVolume, Other", "--class"},
 	} {
 		dir := filepath.Join(t.TempDir(), "agent")
 		code, _, stderr := runCLI(t, "init", "--freqtrade", freqtradeSource(t, more), "--python", python, dir)

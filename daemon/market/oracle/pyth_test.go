@@ -124,7 +124,7 @@ func TestBadUpdateOfHermesIsAReason(t *testing.T) {
 			"price: expected feed " + ethUSD + ", found another one"},
 		{"two prices", swap(`"parsed":[`, `"parsed":[{},`), "json: expected one parsed price, found 2"},
 		{"a price that is a number", swap(`"price":"5"`, `"price":5`),
-			"json: unexpected value type at parsed.price.price"},
+			"json: unexpected value type at parsed.0.price.price"},
 		{"an exponent that is none", swap(`"expo":0`, `"expo":0.5`),
 			`price: expected a decimal number with at most 9 digits after the point: not a decimal number`},
 		{"no exponent", swap(`"expo":0,`, ``),

@@ -21,12 +21,26 @@ import (
 func Execute(ctx context.Context, root *cobra.Command, args []string) error {
 	root.SetArgs(args)
 	root.SetFlagErrorFunc(flagError)
+	listSwitchesPlainly(root)
 	Walk(root, checkArgs)
 	Walk(root, acceptDays)
 	if err := cmp.Or(checkDashes(root, args), checkRepeats(root, args)); err != nil {
 		return err
 	}
 	return plain(root.ExecuteContext(ctx))
+}
+
+// listSwitchesPlainly makes the help list a boolean flag as --json, and not as --json[=true|false].
+func listSwitchesPlainly(root *cobra.Command) {
+	printUsage := root.UsageFunc()
+	root.SetUsageFunc(func(c *cobra.Command) error {
+		c.Flags().VisitAll(func(f *pflag.Flag) {
+			if f.Value.Type() == "bool" {
+				f.Value = struct{ pflag.Value }{f.Value} // hides the method IsBoolFlag
+			}
+		})
+		return printUsage(c)
+	})
 }
 
 // Walk visits c and all commands below it.
