@@ -82,7 +82,8 @@ func TestModulesShareTheirVersions(t *testing.T) {
 			}
 		}
 	}
-	older := map[string][]string{} // by module
+	delete(versions, "github.com/quic-go/quic-go") // go-ethereum does not compile with the version of CoreDNS
+	older := map[string][]string{}                 // by module
 	for dependency, in := range versions {
 		newest := slices.MaxFunc(slices.Collect(maps.Values(in)), semver.Compare)
 		for module, version := range in {

@@ -9,7 +9,7 @@ import (
 // that hack/cluster/parts pins.
 const (
 	readyKubernetes  = "1.34.3"
-	sourceKubernetes = "1.37.2"
+	sourceKubernetes = "1.37.3"
 )
 
 // envtestRelease is the tag of the control plane that controller-tools publishes for tests.
