@@ -85,7 +85,8 @@ func startNode(t *testing.T) *chain {
 	c.must(err)
 	address := listener.Addr().(*net.TCPAddr)
 	c.must(listener.Close()) // the node opens it itself, and nobody else uses this address
-	c.Backend = simulated.NewBackend(alloc, func(n *node.Config, _ *ethconfig.Config) {
+	c.Backend = simulated.NewBackend(alloc, func(n *node.Config, eth *ethconfig.Config) {
+		eth.RPCTxFeeCap = 0 // A deployment may offer more than the usual 1 ether.
 		n.HTTPHost = address.IP.String()
 		n.HTTPPort = address.Port
 		n.HTTPModules = []string{"eth"}
@@ -172,7 +173,7 @@ func (c *chain) sign(
 		Nonce:     nonce,
 		GasTipCap: times(tip, evm.Pow10(9)),
 		GasFeeCap: times(100, evm.Pow10(9)),
-		Gas:       8_000_000,
+		Gas:       55_000_000, // Since the fork Amsterdam, each byte of a new contract costs 1,530 gas.
 		To:        to,
 		Value:     value,
 		Data:      data,
