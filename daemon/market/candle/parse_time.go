@@ -26,6 +26,13 @@ const (
 // lastMS is the start of the year 2200. A later time is a misread number.
 const lastMS = 7_258_118_400_000
 
+// ParseTime returns the Unix time in milliseconds of a time in any notation that a price file may have. It
+// rejects a date such as 01/02/2026, whose order of day and month is unknown.
+func ParseTime(s string) (ms int64, ok bool) {
+	t, ok := parseTime(s, unknownOrder)
+	return t.ms, ok
+}
+
 // parseTime reads a Unix time, or a date with an optional time of day and zone.
 func parseTime(s string, order dayOrder) (stamp, bool) {
 	if digits, rest := cutDigits(s); rest == "" && (len(digits) == 8 || len(digits) == 12 || len(digits) == 14) {
