@@ -15,7 +15,7 @@ func Pruned(sent, stored *v1alpha1.TauDaemonStatus) bool {
 
 // newFieldsIn returns which of the fields that an older CRD lacks are present in s. It ignores their
 // values, because the API server may store a time or a text in another form.
-func newFieldsIn(s *v1alpha1.TauDaemonStatus) [10]bool {
+func newFieldsIn(s *v1alpha1.TauDaemonStatus) [11]bool {
 	return [...]bool{
 		!equality.Semantic.DeepEqual(s.Internal, v1alpha1.Internal{}),
 		len(s.Problems) > 0,
@@ -27,6 +27,7 @@ func newFieldsIn(s *v1alpha1.TauDaemonStatus) [10]bool {
 		s.RecordedEvents.BuyRequest != "",
 		s.RecordedEvents.SettingWarnings != "",
 		len(s.Needs) > 0,
+		s.LastQuarantine != nil,
 	}
 }
 

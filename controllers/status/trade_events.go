@@ -9,6 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
 // This file makes the Events about an agent's trading, in the daemon's words. Trades come from a
@@ -118,5 +119,5 @@ func blockNotice(r *v1alpha1.Report, code, cause string) string {
 			b = reported
 		}
 	}
-	return cmp.Or(b.Notice, "Not buying, because "+b.Cause()+".")
+	return cmp.Or(b.Notice, fault.NotBuying(b.Cause())+".")
 }

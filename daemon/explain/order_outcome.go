@@ -49,12 +49,7 @@ func Unfilled(o *core.Outcome) string {
 func unfilled(o *core.Outcome) bool { return o.Side == core.Buy && o.Result == core.Cancelled }
 
 func (u Units) describeOutcome(order string, o *core.Outcome) string {
-	var quantity, value fixed.Value
-	for _, f := range o.Fills {
-		worth, _ := f.Qty.Mul(f.Price, fixed.Floor) // core has booked the same sums without an overflow
-		quantity += f.Qty
-		value += worth
-	}
+	quantity, value := Filled(o)
 	var more string
 	switch price, err := value.Div(quantity, fixed.Floor); {
 	case err == nil && o.Side == core.Buy:

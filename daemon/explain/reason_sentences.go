@@ -307,7 +307,7 @@ func (v *values) lookupInTick(name string) string {
 	case v.obs == nil:
 	case name == "quarantine" && v.quarantine.Active:
 		spec, invariants := v.quarantine.Culprit()
-		return WithDetail("the agent is quarantined", QuarantineCause(v.quarantine.Reason, spec, invariants))
+		return Quarantined(QuarantineCause(v.quarantine.Reason, spec, invariants))
 	case name == "quarantine":
 		return "the agent is quarantined until the end of this tick"
 	case name == "hours":

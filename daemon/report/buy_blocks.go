@@ -50,10 +50,10 @@ func (r *Reporter) blocks(run loop.RunStatus, report *v1alpha1.Report) (all []v1
 		switch b.Code {
 		case reason.Quarantined:
 			if cause := report.Quarantine.Cause; cause != "" {
-				b.Message = explain.WithDetail("the agent is quarantined", cause)
+				b.Message = explain.Quarantined(cause)
 			} else if q := &run.State.Quarantine; q.Active && q.Reason == core.RiskHalted {
-				b.Message = fmt.Sprintf("the agent is quarantined (%s; risk.maxDrawdownBps is %d)",
-					explain.Meaning(q.Reason), run.Boot.Params.Risk.MaxDrawdownBps)
+				b.Message = explain.Quarantined(fmt.Sprintf("%s; risk.maxDrawdownBps is %d",
+					explain.Meaning(q.Reason), run.Boot.Params.Risk.MaxDrawdownBps))
 			}
 		case reason.Paused:
 			if run.PausedByRecovery() {
@@ -154,12 +154,7 @@ func (r *Reporter) noteSale(order venue.Order, out *core.Outcome) {
 	if out.Side != core.Sell || len(out.Fills) == 0 {
 		return
 	}
-	var quantity, value fixed.Value
-	for _, f := range out.Fills {
-		worth, _ := f.Qty.Mul(f.Price, fixed.Floor) // core has booked the same sums without an overflow
-		quantity += f.Qty
-		value += worth
-	}
+	quantity, value := explain.Filled(out)
 	price, _ := value.Div(quantity, fixed.Floor)
 	r.soldSince = &sale{cause: order.Reason, rule: order.Rule, quantity: quantity, price: price.Rounded()}
 }

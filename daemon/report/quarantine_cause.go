@@ -2,7 +2,6 @@ package report
 
 import (
 	"encoding/json"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -45,14 +44,12 @@ func (r *Reporter) noteFault(e *loop.TickEvent) {
 // noteCause keeps the facts of the first anomaly that has the quarantine's reason. It reports whether one of
 // these anomalies has that reason.
 func (r *Reporter) noteCause(q *core.Quarantine, boot *core.Boot, obs *core.Observation, all []core.Anomaly) bool {
-	found := slices.IndexFunc(all, func(a core.Anomaly) bool { return a.Code == q.Reason })
-	if spec, _ := q.Culprit(); found >= 0 && r.fault.Cause == "" && spec == "" { // A spec's name says more.
-		a := all[found]
-		r.fault.Detail = clipped(a.Detail)
-		a.Detail = ""
-		r.fault.Cause = clip.Bytes(describeAnomaly(boot, obs, &a, explain.SourceFaults.Unquoted), reportedText)
+	if r.fault.Cause == "" {
+		facts, detail := explain.UnitsAt(boot).QuarantineFacts(q, obs, all)
+		r.fault.Cause = clip.Bytes(facts, reportedText)
+		r.fault.Detail = clipped(detail)
 	}
-	return found >= 0
+	return hasCode(all, q.Reason)
 }
 
 // RecallQuarantine reads the facts of a quarantine that an earlier run began from the ledger in dir, whose

@@ -28,20 +28,6 @@ func hasCode(all []core.Anomaly, code core.AnomalyCode) bool {
 	return slices.ContainsFunc(all, func(a core.Anomaly) bool { return a.Code == code })
 }
 
-// describeAnomaly returns the message of an anomaly of the tick with the observation o. If the anomaly is a lack
-// of prices, the message ends with what names makes of the sources that failed or disagreed.
-func describeAnomaly(
-	boot *core.Boot, o *core.Observation, a *core.Anomaly, names func(explain.SourceFaults) string,
-) string {
-	units := explain.UnitsAt(boot)
-	if a.Code == core.OracleStale {
-		if faults := units.SourceFaults(units.Freshness, o.Quotes, o.MS); len(faults) > 0 {
-			return units.Anomaly(a) + "; " + names(faults)
-		}
-	}
-	return units.Anomaly(a)
-}
-
 // IgnoredBid returns the venue's bid if it is too low to be used as the mark (below the floor), and
 // otherwise 0. It is always 0 for a Uniswap pool, where the market price takes precedence.
 func IgnoredBid(s loop.RunStatus) fixed.Value {
@@ -58,7 +44,7 @@ func (r *Reporter) noteWarnings(e *loop.TickEvent, warnings []core.Anomaly) {
 	for i := range warnings {
 		if w := &warnings[i]; !hasCode(r.last.warnings, w.Code) {
 			logging.Warn(r.log, "warning", "code", string(w.Code), "tick", tick,
-				"detail", sentences(describeAnomaly(e.Boot, e.Obs, w, explain.SourceFaults.String)))
+				"detail", sentences(explain.UnitsAt(e.Boot).AnomalyIn(e.Obs, w, explain.SourceFaults.String)))
 		}
 	}
 	for _, w := range r.last.warnings {

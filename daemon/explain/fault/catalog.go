@@ -166,3 +166,6 @@ func Explains[C, E ~string](cause C, effect E) bool {
 func Covers[C, E ~string](cause C, effect E) bool {
 	return Subject(cause) == Subject(effect) || Explains(cause, effect)
 }
+
+// NotBuying gives a clause as the reason for a block. The result is a sentence without its full stop.
+func NotBuying(cause string) string { return "Not buying, because " + cause }

@@ -2,7 +2,6 @@ package notify
 
 import (
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
@@ -33,8 +32,7 @@ func (n *Notifier) announceKeptCoins(s *core.State) {
 		Event:    WrittenOff,
 		Quantity: n.kept.Qty.String(),
 		Price:    n.kept.Price.String(),
-		Text: "Wrote off " + n.coins(n.kept.Qty) + " at " + n.price(n.kept.Price) + " without a sale, as you " +
-			"asked. " + explain.KeptCoins(n.keptOrder),
+		Text:     n.units.Kept(n.kept, n.keptOrder),
 	}, s))
 	n.kept = core.Fill{}
 	n.keptOrder = ""
