@@ -74,8 +74,10 @@ type books struct {
 	Precision             precision
 	Halted                string
 	Quarantine            struct {
-		Incident   string
-		RiskHalted bool `json:"risk_halted"`
+		On               bool
+		Incident, Reason string
+		Since            uint64
+		RiskHalted       bool `json:"risk_halted"`
 	}
 	Losses         []loss
 	Open, Fallback *order

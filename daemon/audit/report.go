@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -39,6 +40,8 @@ type Report struct {
 	Statements []Statement `json:"statements,omitempty"`
 	// Unwatched is nil if no position was held, and for a backtest.
 	Unwatched *Unwatched `json:"unwatched"`
+	// Quarantines covers the records of Periods.
+	Quarantines Quarantines `json:"quarantines"`
 	// DrawdownReleases lists the ticks at which the owner let the agent go on after it had reached its
 	// drawdown limit. Each release measures the drawdown from the equity of that time.
 	DrawdownReleases []Moment `json:"drawdown_releases,omitempty"`
@@ -104,6 +107,7 @@ type Excess struct {
 func (a *Auditor) Report() Report {
 	r := a.report
 	r.Periods = slices.Clone(r.Periods)
+	r.Quarantines.Reasons = maps.Clone(r.Quarantines.Reasons)
 	r.Unwatched = a.unwatched()
 	r.Realized = a.own.RealizedPnL.String()
 	r.Fees = a.fees.String()

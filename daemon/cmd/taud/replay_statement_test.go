@@ -102,6 +102,26 @@ func TestStatementShowsAnOpenPosition(t *testing.T) {
 	}
 }
 
+func TestStatementCountsQuarantines(t *testing.T) {
+	a := holder(t)
+	quarantined := func() bool { return a.State().Quarantine.Active }
+	a.Price = agenttest.At("")
+	a.Until("a quarantine", 20, quarantined)
+	reason := string(a.State().Quarantine.Reason)
+	a.Restart()
+	a.Tick(3)
+	expectAudit(t, a.Dir, exitGood, "\nincidents 1 quarantine (1 "+reason+"), and the agent is still quarantined\n")
+
+	a.Price = agenttest.At("100")
+	a.Until("its end", 200, func() bool { return !quarantined() })
+	expectAudit(t, a.Dir, exitGood, "\nincidents 1 quarantine (1 "+reason+")\n")
+
+	a.Until("a position", 200, a.Holding)
+	a.Price = agenttest.At("")
+	a.Until("a second quarantine", 20, quarantined)
+	expectAudit(t, a.Dir, exitGood, "\nincidents 2 quarantines (2 "+reason+"), and the agent is still")
+}
+
 func TestStatementShowsLimitsThatWereLiftedForOneTrade(t *testing.T) {
 	a := holder(t, "risk: {maxLossPerDay: '1000', maxTotalLoss: '1000'}")
 	a.Price = agenttest.At("60")

@@ -3,7 +3,9 @@ package ledgercmd
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -33,6 +35,9 @@ func printStatement(p *terminal.Printer, u explain.Units, m *audit.Report) {
 	row("open loss", "%s%s", describeOpenLoss(u, m.WorstOpenLoss), covered)
 	if m.Unwatched != nil {
 		row("unwatched", "%s%s", describeUnwatched(m.Unwatched), covered)
+	}
+	if m.Quarantines.Count > 0 {
+		row("incidents", "%s%s", describeQuarantines(&m.Quarantines), covered)
 	}
 	row("position", "%s", describePosition(u, m.Position))
 	if m.OpenOrder != "" {
@@ -251,6 +256,22 @@ func describeUnwatched(w *audit.Unwatched) string {
 			", because releases before 0.7.0 recorded no prices between their ticks")
 	}
 	return cmp.Or(strings.Join(parts, "; "), "never, as far as the records show")
+}
+
+func describeQuarantines(q *audit.Quarantines) string {
+	var each []string
+	for _, reason := range slices.Sorted(maps.Keys(q.Reasons)) {
+		each = append(each, fmt.Sprintf("%d %s", q.Reasons[reason], quoted(reason)))
+	}
+	text := fmt.Sprintf("%d quarantines", q.Count)
+	if q.Count == 1 {
+		text = "1 quarantine"
+	}
+	text += " (" + strings.Join(each, ", ") + ")"
+	if q.Active {
+		text += ", and the agent is still quarantined"
+	}
+	return text
 }
 
 func describePosition(u explain.Units, held *audit.Position) string {
