@@ -19,6 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
@@ -97,6 +98,8 @@ type run struct {
 	unwritten []byte    // the rest of a request whose write timed out
 	unsent    []Bar     // of the requests that were skipped while the program was busy
 	exited    chan error
+	// cancelCleanup ends the promise to kill the program if a signal ends this process.
+	cancelCleanup func()
 }
 
 // WantsHistory reports whether the next request is the program's first one.
@@ -411,6 +414,11 @@ func (s *Exec) begin() error {
 		return errors.Join(err, stdin.Close(), unix.Close(out[0]))
 	}
 	s.run = &run{cmd: cmd, stderr: stderr, stdin: stdin, stdout: out[0], room: make([]byte, 64<<10), exited: exited}
+	tmp := s.tmp
+	s.run.cancelCleanup = interrupt.Cleanup(func() {
+		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // with the program's own children
+		_ = os.RemoveAll(tmp)
+	})
 	return nil
 }
 
@@ -521,6 +529,7 @@ func (s *Exec) stop(log logr.Logger, why string) {
 	r := s.run
 	killed := why == "" && r.exitsWithin(exitTime) && r.wasKilled()
 	_ = syscall.Kill(-r.cmd.Process.Pid, syscall.SIGKILL) // a group that is gone is not an error
+	r.cancelCleanup()
 	err := <-r.exited
 	// Nothing more is to be written or read.
 	_ = r.stdin.Close()

@@ -15,6 +15,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 func ledgerCommand(p *plugin) *cobra.Command {
@@ -49,6 +51,7 @@ func ledgerCommand(p *plugin) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer interrupt.Remove(dir)()
 			found, err := p.check(c, args[0], filepath.Join(dir, "ledger"))
 			if err := errors.Join(err, os.RemoveAll(dir)); err != nil {
 				return err
@@ -122,6 +125,7 @@ func (p *plugin) backup(c *cobra.Command, name, folder string) (*verified, error
 		return nil, err // A later error would name the temporary folder, which the user never typed.
 	}
 	temporary := folder + ".unverified-" + rand.Text()[:8]
+	defer interrupt.Remove(temporary)()
 	found, err := p.check(c, name, temporary)
 	if err == nil {
 		return found, os.Rename(temporary, folder)
@@ -154,10 +158,14 @@ func (p *plugin) check(c *cobra.Command, name, folder string) (*verified, error)
 	if err != nil {
 		return nil, fmt.Errorf("status.ledger.root: %w", err)
 	}
+	terminal.Doing(c.Context(), "downloading the ledger")
 	if err := p.download(c.Context(), name, folder, c.ErrOrStderr()); err != nil {
 		return nil, err
 	}
-	found, err := ledger.Verify(folder, ledger.VerifyOptions{Saved: []ledger.SavedHead{known}, Key: witnessed.Key})
+	found, err := ledger.Verify(folder, ledger.VerifyOptions{
+		Saved: []ledger.SavedHead{known}, Key: witnessed.Key,
+		Progress: func(done, total int64) { terminal.Progress(c.Context(), done, total, "verified") },
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -25,6 +25,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 )
 
 // logLines is how many lines of each log a bundle includes.
@@ -44,6 +45,7 @@ func supportBundleCommand(p *plugin) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer interrupt.Remove(f.Name())()
 			defer func() { _ = os.Remove(f.Name()) }() // after the rename it is gone
 			missing, err := p.supportBundle(c.Context(), name, operator, f, time.Now())
 			if err := errors.Join(err, f.Close(), c.Context().Err()); err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/loop/proposal"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 // search runs all combinations and prints the table.
@@ -69,9 +70,8 @@ func search(
 			_ = m.strategies.Close() // the result is complete
 		}
 	}()
-	s.Progress = searchProgress(warn)
-	result, err := s.Run(ctx)
-	newProgressBar().clear()
+	s.Progress = searchProgress(ctx, warn)
+	result, err := s.Run(terminal.WithoutProgress(ctx))
 	if err != nil {
 		return err
 	}
@@ -92,11 +92,10 @@ func search(
 
 // searchProgress shows a search's progress, once it has taken two seconds. A terminal gets a bar, and any
 // other output one estimate.
-func searchProgress(w io.Writer) func(done, all int) {
+func searchProgress(ctx context.Context, w io.Writer) func(done, all int) {
 	var one sync.Mutex
-	bar := newProgressBar()
 	begun := time.Now()
-	estimated := bar.w != io.Discard
+	estimated := terminal.ShowsProgress(ctx)
 	return func(done, all int) {
 		one.Lock()
 		defer one.Unlock()
@@ -105,8 +104,7 @@ func searchProgress(w io.Writer) func(done, all int) {
 			return
 		}
 		left := (took / time.Duration(done) * time.Duration(all-done)).Round(time.Second)
-		bar.draw(float64(done) / float64(all))
-		fmt.Fprintf(bar.w, ", %v left\x1b[K\r", left)
+		terminal.Progress(ctx, int64(done), int64(all), fmt.Sprintf("%v left", left))
 		if !estimated {
 			estimated = true
 			fmt.Fprintf(w, "%d of %d runs, %v left\n", done, all, left)

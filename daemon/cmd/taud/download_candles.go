@@ -4,14 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
@@ -201,14 +199,11 @@ func downloadAll(c *cobra.Command, sources []*wantedFile, d exchange.Download) (
 // download downloads one market, and returns its file.
 func download(c *cobra.Command, source *wantedFile, d exchange.Download) (string, error) {
 	d.From = d.From.Add(-source.leadIn)
-	bar := newProgressBar()
-	d.Progress = bar.draw
+	d.Progress = func(share float64) { terminal.Progress(c.Context(), int64(100*share), 100, "") }
 	d.Waiting = func(pause time.Duration, cause error) {
-		bar.clear()
 		fmt.Fprintf(c.ErrOrStderr(), "%s: %v; retrying in %v\n", source.Exchange, cause, pause)
 	}
 	file, err := exchange.NewClient(source.CandleSource).Download(c.Context(), &d)
-	bar.clear()
 	if err != nil && file.Added == 0 && !errors.Is(err, exchange.ErrUnreachable) {
 		if cause := source.checkListed(c.Context()); cause != nil {
 			return file.Path, cause
@@ -247,21 +242,3 @@ func printDownload(c *cobra.Command, file *exchange.File, err error) error {
 	}
 	return p.Err()
 }
-
-// progressBar redraws one line of a terminal.
-type progressBar struct{ w io.Writer }
-
-// newProgressBar returns a bar that draws nothing unless the standard error is a terminal.
-func newProgressBar() progressBar {
-	if term.IsTerminal(int(os.Stderr.Fd())) {
-		return progressBar{os.Stderr} // the command's own writer would escape the control characters
-	}
-	return progressBar{io.Discard}
-}
-
-func (b progressBar) draw(done float64) {
-	const width = 40
-	fmt.Fprintf(b.w, "\r[%-*s] %3.0f %%", width, strings.Repeat("=", int(done*width)), 100*done)
-}
-
-func (b progressBar) clear() { fmt.Fprint(b.w, "\r\x1b[K") }

@@ -15,7 +15,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/portfolio"
+	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 func runCommand() *cobra.Command {
@@ -26,9 +28,10 @@ func runCommand() *cobra.Command {
 		Long: "Run the agents of a file until Ctrl-C, SIGTERM or a closed terminal.\n" +
 			"In a terminal, it prints trades, refused buys and problems. To a file or a pipe, it logs in JSON.",
 		RunE: func(c *cobra.Command, _ []string) error {
+			defer interrupt.Postpone()() // The daemon first finishes its order, and signs its ledger.
 			// Without this, a write to a log pipe whose reader has exited would kill the daemon.
 			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
-			ctx := c.Context()
+			ctx := terminal.WithoutProgress(c.Context())
 			if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
 				var stop func()
 				ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
@@ -39,7 +42,7 @@ func runCommand() *cobra.Command {
 			o.Token = pageToken()
 			err := portfolio.Run(ctx, a.Machine, o)
 			if errors.As(err, new(*loop.HaltError)) {
-				return cli.AsCheckFailure(err)
+				return cli.AsCheckFailure(cli.WithLedgerRemedy(err))
 			}
 			return err
 		},

@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/daemon/tau/process"
@@ -21,6 +22,8 @@ type Checker struct {
 	options   process.Options
 	starting  func(spec string)
 	processes map[int]tau.Engine
+	// cancelCleanup ends the promise to remove the binary's folder if a signal ends this process.
+	cancelCleanup func()
 }
 
 // Mismatch is an output for which the Tau binary computes another value.
@@ -47,7 +50,9 @@ func NewChecker(o process.Options, starting func(spec string)) (*Checker, error)
 	}
 	o.RunDir = dir
 	o.Guard = true
-	return &Checker{options: o, starting: starting, processes: map[int]tau.Engine{}}, nil
+	return &Checker{
+		options: o, starting: starting, processes: map[int]tau.Engine{}, cancelCleanup: interrupt.Remove(dir),
+	}, nil
 }
 
 // Check runs a step in the binary, and returns the outputs that differ from the embedded engine's or
@@ -127,6 +132,7 @@ func (s *Step) continues(e tau.Engine) bool {
 
 // Close ends all processes, and removes their folder.
 func (c *Checker) Close() (err error) {
+	defer c.cancelCleanup()
 	for _, e := range c.processes {
 		err = errors.Join(err, e.Close())
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 	"github.com/taudaemon/taudaemon/daemon/tau/process"
 )
 
@@ -42,6 +43,7 @@ func Try(ctx context.Context, c *config.Config, set [contract.Count]core.Spec) (
 	if err != nil {
 		return t, err
 	}
+	defer interrupt.Remove(dir)()
 	b := newBinary(c, set, dir)
 	begun := time.Now()
 	started, err := b.startAll(ctx, initial.Words())

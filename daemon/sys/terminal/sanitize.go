@@ -4,6 +4,8 @@
 //
 // An unprintable character is written as \uXXXX, so JSON keeps its meaning. Characters that merely
 // look like others are not detected.
+//
+// The package also draws the one line that shows a long command's progress: see [Progress].
 package terminal
 
 import (
@@ -40,16 +42,17 @@ func Line(text string) string { return strings.ReplaceAll(Clean(text), "\n", `\n
 type Writer struct {
 	out     io.Writer
 	rewrite func(string) string // may be nil
+	toFile  bool                // out is a regular file
 	mu      sync.Mutex
 	partial []byte // the start of a character that the next Write may complete
 }
 
 // NewWriter returns a Writer that writes to out.
-func NewWriter(out io.Writer) *Writer { return &Writer{out: Unwrap(out)} }
+func NewWriter(out io.Writer) *Writer { return Rewriting(out, nil) }
 
 // Rewriting returns a Writer that first passes the text of each Write through rewrite.
 func Rewriting(out io.Writer, rewrite func(string) string) *Writer {
-	return &Writer{out: Unwrap(out), rewrite: rewrite}
+	return &Writer{out: Unwrap(out), rewrite: rewrite, toFile: isRegularFile(Unwrap(out))}
 }
 
 // Write implements io.Writer, with one Write to the underlying writer.
@@ -66,6 +69,9 @@ func (w *Writer) Write(p []byte) (int, error) {
 	complete := string(text[:end])
 	if w.rewrite != nil {
 		complete = w.rewrite(complete)
+	}
+	if !w.toFile {
+		eraseProgress(complete)
 	}
 	if _, err := io.WriteString(w.out, Clean(complete)); err != nil {
 		return 0, err

@@ -19,6 +19,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 	"github.com/taudaemon/taudaemon/daemon/venue/transcript"
@@ -31,8 +32,9 @@ func checkTrade(
 	if len(setups) != 1 {
 		return fmt.Errorf("--trade: expected one agent, found %d; choose one with --agent", len(setups))
 	}
-	// Survive a closed terminal (SIGHUP) or pipe (SIGPIPE), so that the rehearsal can still sell
-	// its coins.
+	// Survive Ctrl-C and a closed terminal (SIGHUP) or pipe (SIGPIPE), so that the rehearsal can still
+	// sell its coins.
+	defer interrupt.Postpone()()
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGHUP)
 	defer stop()
 	signal.Ignore(syscall.SIGPIPE)

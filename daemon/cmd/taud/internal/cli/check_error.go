@@ -2,9 +2,12 @@ package cli
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/taudaemon/taudaemon/daemon/audit"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
 
@@ -26,4 +29,14 @@ func AsCheckFailure(err error) error {
 		return CheckError{Err: err}
 	}
 	return err
+}
+
+// WithLedgerRemedy adds the next step to an error that keeps an agent on a host from using its ledger.
+func WithLedgerRemedy(err error) error {
+	halt, ok := errors.AsType[*loop.HaltError](err)
+	if !ok || halt.Reason != fault.HaltLedgerDamaged && halt.Reason != fault.HaltReplayDiverged {
+		return err
+	}
+	return fmt.Errorf("%w\nKeep the ledger's folder as it is, and follow "+
+		"docs/kubernetes/recovery.md#restore-a-ledger. Until then, the agent can't sell a position", err)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -77,6 +78,7 @@ func downloadArchive(url, dir string, fill func(*archive.Archive) error) error {
 	if err := os.Mkdir(dir, 0o750); err != nil {
 		return fmt.Errorf("FOLDER: expected the name of a new folder: %w", err)
 	}
+	defer interrupt.Remove(dir)()
 	err = fill(a)
 	switch {
 	case err == nil:

@@ -8,6 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -21,6 +22,7 @@ func rotateKeyCommand() *cobra.Command {
 			if err := state.RefuseRoot(args[0]); err != nil {
 				return err
 			}
+			defer interrupt.Postpone()() // The user must see the new key.
 			before, after, err := ledger.RotateKey(args[0])
 			if err != nil {
 				return cli.AsCheckFailure(err)

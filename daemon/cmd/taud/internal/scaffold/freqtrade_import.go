@@ -25,6 +25,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/strategy/python"
+	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
@@ -85,6 +86,7 @@ func (f *freqtradeFlags) write(c *cobra.Command, dir string, portfolio *portfoli
 	if err != nil {
 		return err
 	}
+	defer interrupt.Remove(scratch)()
 	defer func() { _ = os.RemoveAll(scratch) }()
 	if err := f.locate(c.Context(), scratch); err != nil {
 		return err
