@@ -1,7 +1,7 @@
 package report
 
 import (
-	"encoding/json"
+	"context"
 	"strconv"
 	"strings"
 
@@ -9,8 +9,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
-	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/records"
 	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
 
@@ -55,7 +55,7 @@ func (r *Reporter) noteCause(q *core.Quarantine, boot *core.Boot, obs *core.Obse
 // RecallQuarantine reads the facts of a quarantine that an earlier run began from the ledger in dir, whose
 // newest boot record is boot. If the tick's record is gone or can't be read, the report names only the kind of
 // fault. Call it after Continue.
-func (r *Reporter) RecallQuarantine(dir string, boot *core.Boot, q *core.Quarantine) {
+func (r *Reporter) RecallQuarantine(ctx context.Context, dir string, boot *core.Boot, q *core.Quarantine) {
 	if !q.Active || boot == nil {
 		return
 	}
@@ -66,16 +66,10 @@ func (r *Reporter) RecallQuarantine(dir string, boot *core.Boot, q *core.Quarant
 	if err != nil || r.fault.Cause != "" {
 		return
 	}
-	rec, err := ledger.Newest(dir, ledger.KindTick, func(rec *ledger.Record) bool {
-		var t struct{ Tick uint64 }
-		return json.Unmarshal(rec.Body(), &t) == nil && t.Tick <= began
-	})
-	var tick core.Tick
-	if err != nil || rec == nil || json.Unmarshal(rec.Body(), &tick) != nil {
-		return
-	}
-	if tick.Obs != nil && tick.Quarantine.Incident == q.Incident {
-		tick.Obs.MS = rec.UnixMilli
+	tick, err := records.ReadTick(ctx, dir, began)
+	if err != nil {
+		r.log.Error(err, "the cause of the quarantine can't be read from the ledger")
+	} else if tick != nil && tick.Quarantine.Incident == q.Incident {
 		r.noteCause(q, boot, tick.Obs, tick.Anomalies)
 	}
 }

@@ -59,7 +59,7 @@ func TestLedgersCommandsSayWhatTheyFindByTheirExitCode(t *testing.T) {
 	}{
 		{"verify", []string{"verify", dir, "--key", key}, 0, "records   300\n"},
 		{"verify since", []string{"verify", dir, "--since", "2026-01-01T00:00:00.25Z"}, 0, "skipped   records 0 to"},
-		{"verify since never", []string{"verify", dir, "--since", "tomorrow"}, 2, "--since: expected a time"},
+		{"verify since never", []string{"verify", dir, "--since", "tomorrow"}, 2, "--since: expected an age"},
 		{"prove", []string{"prove", dir, "7", "--out", in("seven.tlog-proof")}, 0, ""},
 		{"verify counts unsigned records", []string{"verify", dir, "--key", key}, 0, "unsigned  0 records"},
 		{"verify with an empty key", []string{"verify", dir, "--key", ""}, 2, "--key: expected a value"},

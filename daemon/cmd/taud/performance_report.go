@@ -3,8 +3,10 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -13,10 +15,13 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/records"
 )
 
 func reportCommand() *cobra.Command {
 	var a cli.AgentFlags
+	var flags cli.PeriodFlags
+	var period records.Period
 	var html string
 	var asJSON bool
 	show := func(c *cobra.Command, s *backtest.Summary) error {
@@ -33,7 +38,7 @@ func reportCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "report LEDGER", Short: "Show the agent's returns and statistics, as a backtest does",
 		RunE: func(c *cobra.Command, args []string) error {
-			s, err := backtest.FromLedger(c.Context(), args[0], currentPrice(c.Context(), &a, args[0]))
+			s, err := summaryOf(c.Context(), &a, args[0], period)
 			if err != nil {
 				return cli.AsCheckFailure(err)
 			}
@@ -41,14 +46,32 @@ func reportCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&html, "html", "", "also write a self-contained HTML report to this file")
+	flags.AddTo(c, "")
 	cli.JSONFlag(c, &asJSON)
-	return a.OnLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
-		s, err := sumLedgers(c.Context(), &a, named, others, html != "")
+	onLedgers := a.OnLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
+		s, err := sumLedgers(c.Context(), &a, named, others, period, html != "")
 		if err != nil {
 			return cli.AsCheckFailure(fmt.Errorf("%w\nthe total is unknown; --agent reports on one market", err))
 		}
 		return show(c, s)
-	})
+	}).RunE
+	c.RunE = func(c *cobra.Command, args []string) (err error) {
+		if period, err = flags.Period(time.Now()); err != nil {
+			return err
+		}
+		return onLedgers(c, args)
+	}
+	return c
+}
+
+// summaryOf returns the summary of a period of a ledger. A period without an end values an open position at
+// the current price, if that is known.
+func summaryOf(ctx context.Context, a *cli.AgentFlags, dir string, period records.Period) (*backtest.Summary, error) {
+	var price fixed.Value
+	if period.UntilMS == 0 {
+		price = currentPrice(ctx, a, dir)
+	}
+	return backtest.FromPeriod(ctx, dir, period, price)
 }
 
 // currentPrice returns the price at which the status values the position of a ledger, or 0 if no
@@ -69,7 +92,7 @@ func currentPrice(ctx context.Context, a *cli.AgentFlags, ledgerDir string) (pri
 // sumLedgers returns the combined result of the ledgers of agents and others. It skips those in
 // others with a different quote currency, and fails if any remaining ledger is unreadable.
 func sumLedgers(
-	ctx context.Context, a *cli.AgentFlags, agents, others []*state.Agent, chart bool,
+	ctx context.Context, a *cli.AgentFlags, agents, others []*state.Agent, period records.Period, chart bool,
 ) (*backtest.Summary, error) {
 	for i, each := range agents {
 		for _, earlier := range agents[:i] { // one may still run from an older version of the file
@@ -89,11 +112,18 @@ func sumLedgers(
 		if err := cli.CheckLedger(each); err != nil {
 			return nil, err
 		}
-		s, err := backtest.FromLedger(ctx, each.LedgerDir, currentPrice(ctx, a, each.LedgerDir))
+		s, err := summaryOf(ctx, a, each.LedgerDir, period)
+		if errors.Is(err, backtest.ErrNoTicks) && len(agents)+len(others) > 1 {
+			notes = append(notes, each.Name+" has no tick in this period, and is left out")
+			continue
+		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", each.Name, err)
 		}
 		markets = append(markets, backtest.Market{Name: each.Name, Market: string(each.Market), Summary: s})
+	}
+	if len(markets) == 0 {
+		return nil, backtest.ErrNoTicks
 	}
 	sum, err := backtest.Portfolio(markets, chart)
 	if err != nil {

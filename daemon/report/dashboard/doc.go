@@ -14,8 +14,8 @@
 // # Guarantees
 //
 // All that the page shows of ticks and orders comes from the ledger's records. So it shows the same
-// after a restart, as far back as it reads the ledger. Money comes only from the status, which is at the
-// latest mark. The strategy's lines are in no record, and have a file of their own (indicator_lines.go).
+// after a restart, as far back as the ledger reaches (whole_run.go). Money comes only from the status, at
+// the latest mark. The strategy's lines are in no record, and have a file of their own (indicator_lines.go).
 //
 // No client can delay a tick. The loop hands over a committed record without waiting, and another
 // goroutine decodes it. Memory use is bounded. The contents are rendered once a second for all

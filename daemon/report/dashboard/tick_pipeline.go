@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"net/http"
@@ -18,6 +19,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/loop/trace"
+	"github.com/taudaemon/taudaemon/daemon/records"
 )
 
 // This file shows a tick as a pipeline, from the prices through the guards and the specs to the ledger.
@@ -288,7 +291,7 @@ func (p *Page) Streams() http.Handler {
 			return
 		}
 		defer time.AfterFunc(renewed, busy.Unlock)
-		lines, err := p.streams(r.FormValue("record")) //nolint:contextcheck // a replay reads only local files
+		lines, err := p.streams(r.Context(), r.FormValue("record"))
 		if err != nil {
 			http.Error(w, "The streams are not available here. Run taud why --specs.", http.StatusNotFound)
 			return
@@ -298,23 +301,22 @@ func (p *Page) Streams() http.Handler {
 	})
 }
 
-func (p *Page) streams(record string) ([]string, error) {
+func (p *Page) streams(ctx context.Context, record string) ([]string, error) {
 	seq, err := strconv.ParseUint(record, 10, 64)
 	if err != nil {
 		return nil, err
 	}
-	for rec, err := range ledger.Scan(p.LedgerDir, seq) {
-		if err != nil {
-			return nil, err
-		}
+	var inside *trace.Tick
+	err = records.Read(ctx, p.LedgerDir, records.Start{Seq: seq, Bare: true}, func(rec *records.Record) (err error) {
 		if rec.Kind != ledger.KindTick {
-			continue
+			return nil
 		}
-		inside, err := replay.Trace(p.LedgerDir, rec)
-		if err != nil {
-			return nil, err
-		}
-		return append([]string{fmt.Sprint("tick ", inside.Tick)}, inside.Lines()...), nil
+		rec.Raw.Leaf = ledger.LeafOf(rec.Raw.Line)
+		inside, err = replay.Trace(p.LedgerDir, rec.Raw) //nolint:contextcheck // a replay reads only local files
+		return cmp.Or(err, records.Stop)
+	})
+	if err != nil || inside == nil {
+		return nil, cmp.Or(err, io.EOF)
 	}
-	return nil, io.EOF
+	return append([]string{fmt.Sprint("tick ", inside.Tick)}, inside.Lines()...), nil
 }

@@ -238,15 +238,6 @@ func (l *Log) Command(books *core.Books) {
 	}
 }
 
-// BooksOf returns the books in the body of a record, or nil if it has none that can be read.
-func BooksOf(body []byte) *core.Books {
-	books := &core.Books{}
-	if json.Unmarshal(core.StatedBooks(body), books) != nil {
-		return nil
-	}
-	return books
-}
-
 func (l *Log) addAfter(text string) {
 	if n := len(l.ticks); n > 0 {
 		l.ticks[n-1].After = append(last(l.ticks[n-1].After, maxAfter-1), text)

@@ -62,6 +62,7 @@ type Journal struct {
 	books   Books
 	totals  Totals
 	whys    whys
+	opening opening
 	gap     string // why the records before the next books are missing
 	checked
 }
@@ -81,6 +82,9 @@ func (j *Journal) Rows() []Trade {
 	rows := append(make([]Trade, 0, len(j.rows)+1), j.rows...)
 	if j.open != nil {
 		rows = append(rows, j.open.Trade)
+	}
+	for i := range rows {
+		rows[i] = rows[i].since(j.opening.ms)
 	}
 	return rows
 }

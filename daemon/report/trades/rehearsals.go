@@ -35,8 +35,8 @@ func SaveRehearsal(dir string, t *Trade) error {
 	return durable.SyncFolder(dir)
 }
 
-// AddRehearsals adds the trades of the rehearsals in a state folder to the rows, by their time. A file that
-// can't be read becomes a warning.
+// AddRehearsals adds the trades of the rehearsals in a state folder to the rows, by their time, if they are
+// in the list's period. A file that can't be read becomes a warning.
 func (l *List) AddRehearsals(dir string) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -54,6 +54,9 @@ func (l *List) AddRehearsals(dir string) {
 		}
 		if err != nil {
 			l.Warnings = append(l.Warnings, fmt.Sprintf("the trade of the rehearsal in %s is missing: %v", path, err))
+			continue
+		}
+		if !l.Period.Contains(max(t.EntryMS, t.ExitMS)) {
 			continue
 		}
 		t.Status = Rehearsal

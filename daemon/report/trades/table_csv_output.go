@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/records"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -111,7 +112,11 @@ func cell(text string) string {
 func line(text string) string { return strings.ReplaceAll(terminal.Line(text), "\t", `\t`) }
 
 func (l *List) heading() string {
-	text := line(l.Title()) + "\n"
+	text := line(l.Title())
+	if period := DescribePeriod(l.Period); period != "" {
+		text += ", " + period
+	}
+	text += "\n"
 	for _, warning := range l.Warnings {
 		text += "warning: " + line(warning) + "\n"
 	}
@@ -227,7 +232,11 @@ func orDash(format func(fixed.Value) string) func(fixed.Value) string {
 // Print writes the list for a terminal.
 func (l *List) Print(out io.Writer) error {
 	if len(l.Rows) == 0 {
-		_, err := io.WriteString(out, l.heading()+"no trades yet\n")
+		none := "no trades yet\n"
+		if l.Period != (records.Period{}) {
+			none = "no trades in this period\n"
+		}
+		_, err := io.WriteString(out, l.heading()+none)
 		return err
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)

@@ -1,9 +1,7 @@
 package trades
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"time"
 
@@ -28,17 +26,7 @@ func (t *Trade) markUnwatched(why core.Unwatched) {
 
 // noteUnwatched marks the open trade as soon as a tick shows that it is unwatched. So does an exit that waits
 // for a price, which the venue can't know of while its stop order is kept.
-func (r *Reader) noteUnwatched(tick Record) {
-	if r.open == nil || r.open.Unwatched || !bytes.Contains(tick.Body, []byte(`"gap":`)) {
-		return
-	}
-	var t struct {
-		Exit string
-		Obs  struct{ Account struct{ Gap core.PriceGap } }
-	}
-	if json.Unmarshal(tick.Body, &t) != nil { // The books don't depend on it.
-		return
-	}
+func (r *Reader) noteUnwatched(t *core.Tick) {
 	gap := t.Obs.Account.Gap
 	if gap.NoBid && t.Exit != "" {
 		gap.Unwatched = core.UnwatchedOutage
