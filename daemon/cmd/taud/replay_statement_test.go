@@ -251,6 +251,24 @@ terms     records 12 to 14, %[1]s
           rules inline; bundled specs
 looser    than before, from record 12 of …: rules
 `, otherTerms, sha256.Sum256([]byte(first)), sha256.Sum256([]byte(edited))))
+
+	hash := fmt.Sprintf("%X", sha256.Sum256([]byte(edited)))
+	boot := a.Loop.Status().Boot
+	for name, want := range map[string]string{
+		hash: edited, hash[:8]: edited, "inline": boot.Params.OwnerRules[0].Spec, "01_profit_witness": boot.Specs[0].Text,
+	} {
+		if code, out, stderr := runCLI(t, "ledger", "spec", a.Dir, name); code != exitGood || out != want {
+			t.Errorf("%s: want the text %q, got exit code %d and %q%s", name, want, code, out, stderr)
+		}
+	}
+	for name, want := range map[string]string{
+		"mine.tau": strings.ToLower(hash) + "  from record 9", hash[:7]: "inline, mine.tau, ",
+	} {
+		if code, _, stderr := runCLI(t, "ledger", "spec", a.Dir, name); code != exitUnsaid ||
+			!strings.Contains(stderr, want) {
+			t.Errorf("%s: want exit code 2 and %q, got %d and %s", name, want, code, stderr)
+		}
+	}
 }
 
 func TestStatementNamesASpecThatIsNotBundled(t *testing.T) {
