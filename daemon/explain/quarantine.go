@@ -34,13 +34,16 @@ func (u Units) QuarantineFacts(q *core.Quarantine, o *core.Observation, all []co
 	return u.AnomalyIn(o, &a, SourceFaults.Unquoted), all[found].Detail
 }
 
-// WhyQuarantined returns the cause of a tick's quarantine as a clause. If that tick has found the fault,
-// as the quarantine's first tick has, the clause has the fault's figures.
-func (u Units) WhyQuarantined(t *core.Tick) string {
+// QuarantineCauseAt returns the cause of a tick's quarantine as a clause. If that tick has found the fault,
+// as the quarantine's first tick has, the clause has the fault's figures. detail may quote a venue or a program.
+func (u Units) QuarantineCauseAt(t *core.Tick) (cause, detail string) {
 	spec, invariants := t.Quarantine.Culprit()
 	facts, detail := u.QuarantineFacts(&t.Quarantine, t.Obs, t.Anomalies)
-	return WithDetail(cmp.Or(facts, QuarantineCause(t.Quarantine.Reason, spec, invariants)), detail)
+	return cmp.Or(facts, QuarantineCause(t.Quarantine.Reason, spec, invariants)), detail
 }
+
+// WhyQuarantined is [Units.QuarantineCauseAt] in one clause.
+func (u Units) WhyQuarantined(t *core.Tick) string { return WithDetail(u.QuarantineCauseAt(t)) }
 
 // QuarantineBegins announces the quarantine that begins at a tick. It returns "" if none does.
 func (u Units) QuarantineBegins(t *core.Tick) string {

@@ -69,3 +69,25 @@ func TestWhyExplainsAManualSale(t *testing.T) {
 		}
 	}
 }
+
+func TestHistoryAndWhyTellAQuarantine(t *testing.T) {
+	a := agenttest.New(t, "oracle: {maxAgeHeld: 0s}")
+	a.Start()
+	a.Until("a position", 10, a.Holding)
+	a.Price = agenttest.At("")
+	a.Tick(1)
+	a.Stop()
+	const cause = "0 of 3 price sources were fresh and agreed"
+	for args, want := range map[string]string{
+		"history DIR --since 2023-11-14":        "Quarantined  Not buying, because the agent is quarantined (" + cause,
+		"history DIR --until 2023-11-15 --json": `"kind":"Quarantined","code":"OracleStale"`,
+		"history DIR":                           "Ongoing since 2023-11-14 22:13:24: The agent is not running.",
+		"history DIR --since night":             "--since: expected an age",
+		"why --ledger DIR --tick 4":             "Quarantine q4 begins, because " + cause,
+	} {
+		_, stdout, stderr := runCLI(t, strings.Fields(strings.Replace(args, "DIR", a.Dir, 1))...)
+		if !strings.Contains(stdout+stderr, want) {
+			t.Errorf("taud %s: want %q, got\n%s%s", args, want, stdout, stderr)
+		}
+	}
+}

@@ -177,7 +177,7 @@ func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked strin
 		all = append(all, "its amounts are "+old)
 	}
 	if left := s.Report.Position.Remainder; left != "" {
-		all = append(all, "a remainder of "+explain.UnitsOf(s.Market).Quantity(left)+" is "+status.RemainderNote)
+		all = append(all, "a remainder of "+explain.UnitsOf(s.Market).Quantity(left)+" is "+explain.RemainderNote)
 	}
 	switch see := "; see taud status --agent " + of.Name; {
 	case s.Report.UnresolvedOrder.Progresses():

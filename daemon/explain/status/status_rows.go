@@ -234,9 +234,6 @@ func (a *Agent) Caveat() string {
 	return ""
 }
 
-// RemainderNote is the text shown after the quantity of unsold dust.
-const RemainderNote = "too little to sell, so it is sold with the next position"
-
 func (a *Agent) addPosition(t *table, now time.Time) {
 	p := &a.Position
 	u := explain.UnitsOf(a.Market)
@@ -259,7 +256,7 @@ func (a *Agent) addPosition(t *table, now time.Time) {
 		t.add("partial sale", ScaleOut(u, a.ScaleOut))
 	}
 	if p.Remainder != "" {
-		t.add("remainder", u.Quantity(p.Remainder)+", "+RemainderNote)
+		t.add("remainder", u.Quantity(p.Remainder)+", "+explain.RemainderNote)
 	}
 	if m := &a.Mark; m.Price != "" {
 		note := u.MarkNote(now.Sub(p.MarkTime.Time).Milliseconds(), p.StopPrice, m.IgnoredBid)

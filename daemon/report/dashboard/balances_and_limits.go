@@ -210,7 +210,7 @@ func details(u explain.Units, r *v1alpha1.Report, now time.Time) (all []fact) {
 		all = append(all, fact{Name: "Exchange stop", Value: "none"})
 	}
 	if p.Remainder != "" {
-		all = append(all, fact{Name: "Remainder", Value: u.Quantity(p.Remainder) + ", " + status.RemainderNote})
+		all = append(all, fact{Name: "Remainder", Value: u.Quantity(p.Remainder) + ", " + explain.RemainderNote})
 	}
 	return all
 }

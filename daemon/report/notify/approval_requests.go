@@ -70,7 +70,7 @@ func (n *Notifier) announceRequest(s loop.RunStatus, ms int64) {
 	n.requestPushed = s.State.Strategy.Long.Terms().ID != ""
 	switch {
 	case ended && s.State.DeniedUntil > n.last.DeniedUntil:
-		n.narrator.say("The buy was denied.")
+		n.narrator.say(explain.BuyDenied)
 	case now != nil && now.Approved && before != nil && !before.Approved:
 		n.narrator.say("The buy was approved, and waits for the price to come back.")
 	}

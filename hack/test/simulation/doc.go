@@ -12,7 +12,8 @@
 //     although its log may still be blocked and its clock wrong. If a command forbids buys, it must
 //     then stay flat.
 //  2. All faults end, and the user releases the agent. It must buy again, and place its exchange stop.
-//  3. The daemon is stopped. Its ledger must verify, replay, and agree with the exchange.
+//  3. The daemon is stopped. Its ledger must verify, replay, and agree with the exchange. Its history must
+//     have the trades of taud trades, and each quarantine with its cause.
 //
 // A third of the seeds have loss limits that they can reach, and with -limits all do. Package
 // losstest judges the exchange's fills against them. The limits are lifted before step 2.
