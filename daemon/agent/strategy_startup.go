@@ -112,6 +112,7 @@ func (d *daemon) listenForProposals() (*strategy.Inbox, error) {
 	inbox.OnSignal = d.server.NoteSignal
 	link := &mcp.Local{
 		Status: d.server.Status, History: d.page.History.Read, Trades: d.page.TradeList, Push: inbox.Push,
+		LedgerDir: c.Paths.LedgerDir,
 	}
 	tools := mcp.DefaultOptions(d.version)
 	tools.Find = link.Find

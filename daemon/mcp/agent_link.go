@@ -24,6 +24,8 @@ type Link interface {
 	status(ctx context.Context) (*report.Status, error)
 	history(ctx context.Context, q history.Query) (*history.Response, error)
 	trades(ctx context.Context) (*trades.List, error)
+	// ledgerDir returns the folder of the agent's ledger, which the tools only read.
+	ledgerDir() string
 	// send gives the inbox a proposal. code is 202, 503 or a key of refusals.
 	send(ctx context.Context, body []byte) (code int, r strategy.Reply, err error)
 	// editWaits reports whether the manifest is known to have changed since the agent started.

@@ -35,11 +35,15 @@ type Remote struct {
 	StatusURL, InboxURL string
 	// AgentID, if set, is sent as httpx.AgentHeader, so that no other agent at those addresses responds.
 	AgentID string
+	// LedgerDir is the folder of the agent's ledger.
+	LedgerDir string
 	// Token is the file of the inbox's token. It is read for each proposal, so it may be rotated.
 	Token credential.File
 	// EditWaits, if set, reports whether the manifest has changed since the agent started.
 	EditWaits func() bool
 }
+
+func (a *Remote) ledgerDir() string { return a.LedgerDir }
 
 func (a *Remote) editWaits() bool { return a.EditWaits != nil && a.EditWaits() }
 

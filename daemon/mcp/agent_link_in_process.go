@@ -16,12 +16,16 @@ type Local struct {
 	Status  func() report.Status
 	History func(history.Query) *history.Response
 	Trades  func() *trades.List
+	// LedgerDir is the folder of the agent's ledger.
+	LedgerDir string
 	// Push is strategy.Inbox.Push.
 	Push func(body []byte) (int, strategy.Reply)
 }
 
 // Find is the Options.Find of a server for this one agent.
 func (l *Local) Find(string) (Link, error) { return l, nil }
+
+func (l *Local) ledgerDir() string { return l.LedgerDir }
 
 func (*Local) editWaits() bool { return false }
 

@@ -1,11 +1,12 @@
 // Package mcp is TauDaemon's Model Context Protocol server. It lets a language model read a running
-// agent's status, limits, trades and explanations and its exchange's candles, and propose a target
+// agent's status, limits, trades, history and explanations and its exchange's candles, and propose a target
 // position. taud mcp serves it on stdio with [New], and the daemon over HTTP with [NewEndpoint].
 //
 // # Guarantees
 //
-// The tools reach an agent only through a [Link], which reads its published views and pushes to its
-// inbox. A model therefore trades with the powers of a webhook sender: it cannot place an order,
+// The tools reach an agent only through a [Link], which reads its published views and its ledger, and
+// pushes to its inbox.
+// A model therefore trades with the powers of a webhook sender: it cannot place an order,
 // change a limit or release a quarantine. The inbox's token appears in no result.
 //
 // A proposal's outcome is read from the record of the tick that decided it, so a model never hears
@@ -19,7 +20,7 @@
 //
 // # Limitations
 //
-// The server keeps no state. It knows only the ticks that package history holds. It does not
+// The server keeps no state. explain_tick knows only the ticks that package history holds. The server does not
 // restrict the model's other tools, such as a shell. The endpoint recovers from a panic in any
 // method, but not from one in the SDK's own goroutines.
 package mcp

@@ -24,6 +24,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/mcp"
+	"github.com/taudaemon/taudaemon/daemon/records"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
@@ -90,6 +91,7 @@ func startRig(t *testing.T, a *agenttest.Agent) *rig {
 	t.Cleanup(r.port.Close)
 	r.link = &mcp.Remote{
 		StatusURL: r.port.URL,
+		LedgerDir: r.Dir,
 		InboxURL:  "http://" + inbox.Listener().Addr().String(),
 		Token:     credential.File(file),
 	}
@@ -121,6 +123,8 @@ func (r *rig) tick(n int) {
 func (r *rig) publish() {
 	for _, rec := range r.Records()[r.shown:] {
 		r.shown++
+		books, err := (&records.Record{Seq: rec.Seq, Kind: rec.Kind, Body: rec.Body()}).Books()
+		r.Must(err)
 		if rec.Kind == ledger.KindTick {
 			t, err := replay.DecodeTick(rec)
 			r.Must(err)
@@ -135,10 +139,10 @@ func (r *rig) publish() {
 		if rec.Kind == ledger.KindOutcome {
 			var o core.Outcome
 			r.Must(json.Unmarshal(rec.Body(), &o))
-			r.history.Outcome(rec.Seq, &o, history.BooksOf(rec.Body()))
+			r.history.Outcome(rec.Seq, &o, books)
 		}
 		if rec.Kind == ledger.KindCommand {
-			r.history.Command(history.BooksOf(rec.Body()))
+			r.history.Command(books)
 		}
 	}
 	s := r.Server.Status()
@@ -232,7 +236,8 @@ func TestOnlyToolThatWritesIsPropose(t *testing.T) {
 		}
 	}
 	want := []string{
-		"explain_tick true", "get_candles true", "get_proposal true", "get_status true", "get_trades true",
+		"explain_tick true", "get_candles true", "get_history true", "get_proposal true", "get_status true",
+		"get_trades true",
 		"propose false",
 	}
 	if !slices.Equal(got, want) {

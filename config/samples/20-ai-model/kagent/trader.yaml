@@ -28,7 +28,7 @@ spec:
         apiGroup: kagent.dev
         kind: RemoteMCPServer
         name: ai
-        toolNames: [get_status, get_candles, get_trades, explain_tick, get_proposal, propose]
+        toolNames: [get_status, get_candles, get_trades, get_history, explain_tick, get_proposal, propose]
 ---
 # A kagent Agent acts only when it gets a message, so this job sends one each hour.
 apiVersion: batch/v1
