@@ -53,7 +53,7 @@ reporting, when its ledger is rejected, and when an upgrade waits or fails. Each
 
 Events are not a complete list of trades. Kubernetes deletes them after an hour, and a crash can lose one. After a burst
 of 20 trades, only the newest one of each 30 seconds becomes an Event. Warnings are not thinned out. For all trades, run
-kubectl tau trades.
+kubectl tau trades, and for all that happened in a period, run kubectl tau history.
 `
 
 // statusPackages declare the states, the conditions, their reasons and the Events.

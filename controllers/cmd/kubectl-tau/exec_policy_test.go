@@ -97,6 +97,8 @@ func TestExecPolicyAllowsThePluginAndNoWayToTheKeys(t *testing.T) {
 		"resolve eth 3f9c --not-executed", "resolve eth 3f9c --quantity 1 --price 2 --fee 0.1 --base-fee 0.1 --json",
 		"ledger show eth --kind boot,tick --from 1 --limit 2 --from-tick 3 --to-tick 4",
 		"ledger show eth --since 24h --until 1h --follow --json",
+		"history eth --since 12h --until today --full", "report eth --since 2026-01-02", "report eth -o yaml",
+		"trades eth --since 7d --until 15:04",
 		"ledger prove eth 42", "ledger verify eth", "ledger backup eth copy", "support-bundle eth",
 	} {
 		t.Run(command, func(t *testing.T) {
@@ -116,6 +118,8 @@ func TestExecPolicyAllowsThePluginAndNoWayToTheKeys(t *testing.T) {
 		"/taud version":       true,
 		"/taud ledger verify": true,
 		"/taud trades --csv":  true,
+		"/taud report":        true,
+		"/taud history --since yesterday --until today --full":          true,
 		"/taud ledger show --kind outcome --since 2026-01-02T15:04:05Z": true,
 		"/taud ledger backup " + ledger + " -":                          true,
 		// Other programs, commands, files and folders.
@@ -134,6 +138,10 @@ func TestExecPolicyAllowsThePluginAndNoWayToTheKeys(t *testing.T) {
 		"/taud why --ledger=/secrets":                        false,
 		"/taud report --html=/var/lib/taud/a":                false,
 		"/taud trades /secrets --json":                       false,
+		"/taud report --html 1":                              false,
+		"/taud report --config=/secrets/kraken/api-key":      false,
+		"/taud history /secrets":                             false,
+		"/taud history --data-dir=/secrets":                  false,
 		"/taud trades secrets":                               false,
 		"/taud trades -- --json=/../secrets":                 false,
 		"/taud ledger":                                       false,

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"io"
 	"math"
+	"os"
 	"slices"
 	"strings"
 
@@ -81,8 +82,8 @@ func Try(ctx context.Context, dir credential.Dir, agent string) error {
 }
 
 // OpenToRead returns the archive at a URL that ends with the agent's path. It needs no LedgerKey, and
-// only [Archive.Fetch] and [Archive.Audit] may be called. It returns a [*RefusedError] if the URL
-// is malformed, or if the cloud role is not set up.
+// only [Archive.Fetch], [Archive.FetchSince] and [Archive.Audit] may be called. It returns a
+// [*RefusedError] if the URL is malformed, or if the cloud role is not set up.
 func OpenToRead(at credential.Archive) (*Archive, error) {
 	s, err := newStore(at, "", 4) // One failure among thousands of requests must not end a download.
 	if err != nil {
@@ -90,6 +91,18 @@ func OpenToRead(at credential.Archive) (*Archive, error) {
 	}
 	s.largestList = math.MaxInt // An auditor lists every log, and guards no position.
 	return &Archive{store: s}, nil
+}
+
+// FromEnvironment returns the argument of [OpenToRead] for a URL, with the region and the keys in the usual
+// environment variables of AWS.
+func FromEnvironment(url string) credential.Archive {
+	return credential.Archive{
+		URL:             url,
+		Region:          cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")),
+		AccessKeyID:     os.Getenv("AWS_ACCESS_KEY_ID"),
+		SecretAccessKey: os.Getenv("AWS_SECRET_ACCESS_KEY"),
+		SessionToken:    os.Getenv("AWS_SESSION_TOKEN"),
+	}
 }
 
 // Close closes the connections to the store.

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -212,7 +214,50 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 	})
 	t.Logf("recovered %.1f s after the sources were back", took.Seconds())
 	recovered(t, records(t, "stale"), 24)
+	expectTheMorningAfter(t, "stale", td.Status.Quarantine)
 	replayed(t, "stale")
+}
+
+// expectTheMorningAfter deletes the Events and the pod of an agent whose quarantine q has ended. The status and
+// the plugin must still tell of that quarantine, of the failed sources a and b, and of the sale.
+func expectTheMorningAfter(t *testing.T, name string, q *v1alpha1.QuarantineStatus) {
+	t.Helper()
+	before, _ := eventually(t, name, 30*time.Second, "the end of the last quarantine", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.LastQuarantine != nil && !td.Status.LastQuarantine.Ended.IsZero()
+	})
+	last := before.Status.LastQuarantine
+	same := last.Incident == q.Incident && last.Reason == q.Reason && last.Tick == q.SinceTick
+	if !same || !strings.Contains(last.Cause, "price sources") || last.Began.IsZero() || !last.Began.Before(&last.Ended) {
+		t.Fatalf("expected %+v with its cause and times in status.lastQuarantine, found %+v", q, last)
+	}
+
+	kubectl(t, "-n", namespace, "delete", "events", "--field-selector", "involvedObject.name="+name, "--wait=false")
+	kubectl(t, "-n", namespace, "delete", "pod", pod(t, name).Name, "--wait=false")
+	after, _ := eventually(t, name, 90*time.Second, "the next pod", func(td v1alpha1.TauDaemon) bool {
+		return epoch(td) > epoch(before) && isReady(td)
+	})
+	if diff := cmp.Diff(last, after.Status.LastQuarantine); diff != "" {
+		t.Errorf("status.lastQuarantine (-before +after the pod was replaced):\n%s", diff)
+	}
+
+	for command, texts := range map[string][]string{
+		"history --since=12h": {
+			"Source a failed", "Source b failed", "Not buying, because the agent is quarantined (" + last.Cause + ")",
+			"because the prices are stale", "Stopped.", "In this period it ",
+		},
+		"report --since=12h":                    {"quarantines"},
+		"trades --since=12h":                    {"stale prices"},
+		fmt.Sprintf("why --tick=%d", last.Tick): {"Quarantine " + last.Incident + " begins"},
+	} {
+		args := append(strings.Fields(command), name, "--namespace", namespace)
+		out, err := exec.CommandContext(t.Context(), filepath.Join(root, "bin/kubectl-tau"), args...).CombinedOutput()
+		t.Logf("kubectl tau %s:\n%s", command, out)
+		for _, text := range texts {
+			if err != nil || !strings.Contains(string(out), text) {
+				t.Errorf("kubectl tau %s: expected %q in the output above, and no error; found %v", command, text, err)
+			}
+		}
+	}
 }
 
 // exitOrdered checks that the position was kept without a quorum before tick since, and

@@ -1,7 +1,6 @@
 package ledgercmd
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
-	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
@@ -64,13 +62,7 @@ func fetchArchive(c *cobra.Command, url, dir string) error {
 // downloadArchive creates the folder dir, and calls fill with the archive at url. If fill fails,
 // the folder is removed, so that a partial download is not mistaken for the whole ledger.
 func downloadArchive(url, dir string, fill func(*archive.Archive) error) error {
-	a, err := archive.OpenToRead(credential.Archive{
-		URL:             url,
-		Region:          cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")),
-		AccessKeyID:     os.Getenv("AWS_ACCESS_KEY_ID"),
-		SecretAccessKey: os.Getenv("AWS_SECRET_ACCESS_KEY"),
-		SessionToken:    os.Getenv("AWS_SESSION_TOKEN"),
-	})
+	a, err := archive.OpenToRead(archive.FromEnvironment(url))
 	if err != nil {
 		return err
 	}
