@@ -40,7 +40,6 @@ var given = map[string]string{
 	"docs/reference/python.md":          crossover,
 	"docs/kubernetes/recovery.md":       "taud init agent\ncd agent\ntaud run\nctrl_c",
 	"docs/trading/daily.md":             runningFlat,
-	"docs/reference/trades.md":          "taud init agent\ncd agent",
 }
 
 func TestCommandsOfThePagesWorkLong(t *testing.T) {
