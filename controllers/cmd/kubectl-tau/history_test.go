@@ -6,17 +6,20 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/records"
@@ -67,7 +70,8 @@ func archived(t *testing.T, td *v1alpha1.TauDaemon) (*agenttest.Agent, *corev1.S
 		from := size
 		size = a.Ledger.Head().Size
 		store.Edit(func(objects map[string][]byte) {
-			for _, o := range []archivetest.Object{archivetest.Log(a.Ledger, from, size), archivetest.Base(a.Ledger, size)} {
+			log := archivetest.Log(a.Ledger, from, size)
+			for _, o := range []archivetest.Object{log, archivetest.Base(a.Ledger, size)} {
 				objects["prod/"+path+"/"+o.Name] = o.Encode(archivetest.Key(path))
 			}
 		})
@@ -116,10 +120,10 @@ func TestHistoryIsTheSameFromThePodAndFromTheArchive(t *testing.T) {
 	}
 
 	for want, edit := range map[string]func(*v1alpha1.TauDaemon){
-		"no running pod and no archive":        func(td *v1alpha1.TauDaemon) { td.Spec.Ledger.Archive.SecretRef.Name = "" },
-		`secrets "gone" not found`:             func(td *v1alpha1.TauDaemon) { td.Spec.Ledger.Archive.SecretRef.Name = "gone" },
-		"its archive holds another ledger":     func(td *v1alpha1.TauDaemon) { td.Status.Ledger.Key = "another" },
-		"the archive lacks the last 7 records": func(td *v1alpha1.TauDaemon) { td.Status.Ledger.Size += 7 },
+		"and no archive":     func(td *v1alpha1.TauDaemon) { td.Spec.Ledger.Archive.SecretRef.Name = "" },
+		`"gone" not found`:   func(td *v1alpha1.TauDaemon) { td.Spec.Ledger.Archive.SecretRef.Name = "gone" },
+		"another ledger":     func(td *v1alpha1.TauDaemon) { td.Status.Ledger.Key = "another" },
+		"the last 7 records": func(td *v1alpha1.TauDaemon) { td.Status.Ledger.Size += 7 },
 	} {
 		edited := td.DeepCopy()
 		edit(edited)
@@ -144,6 +148,24 @@ func TestUsersOwnKeysGoOnlyToAmazonS3(t *testing.T) {
 		at, err := archiveAccess(&corev1.Secret{Data: map[string][]byte{credential.ArchiveURL: []byte(url)}})
 		if at.AccessKeyID != want || (err == nil) != (want != "") {
 			t.Errorf("%s: want the key %q, got %q and %v", url, want, at.AccessKeyID, err)
+		}
+	}
+}
+
+func TestStatusNamesAQuarantineForADayAfterItsEnd(t *testing.T) {
+	want := status.Row{
+		Topic: "quarantine", Text: "the last one ended at 03:12 UTC on 2 Jan (no price); see kubectl tau history eth",
+	}
+	ended := time.Date(2026, 1, 2, 3, 12, 0, 0, time.UTC)
+	td := quarantined()
+	td.Status.LastQuarantine = &v1alpha1.LastQuarantine{Cause: "no price", Ended: metav1.NewTime(ended)}
+	for _, test := range []struct {
+		age            time.Duration
+		details, shown bool
+	}{{23 * time.Hour, false, true}, {25 * time.Hour, false, false}, {25 * time.Hour, true, true}} {
+		rows := clusterRows(&view{TauDaemon: td, details: test.details}, ended.Add(test.age))
+		if slices.Contains(rows, want) != test.shown {
+			t.Errorf("%+v: the row is %v, and the rows are %v", test, want, rows)
 		}
 	}
 }

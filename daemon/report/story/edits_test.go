@@ -14,12 +14,13 @@ import (
 func TestEditIsNamedByTheManifestsField(t *testing.T) {
 	for want, edit := range map[string]func(*core.Boot){
 		"": func(*core.Boot) {},
-		"An edit changed risk.stopLossBps from 200 to 300.":          func(b *core.Boot) { b.Params.Risk.Stops.LossBps = 300 },
-		"An edit removed risk.stopLossBps.":                          func(b *core.Boot) { b.Params.Risk.Stops.LossBps = 0 },
-		"An edit set tick.interval to 1h.":                           func(b *core.Boot) { b.IntervalMS = 3_600_000 },
-		"An edit set tick.interval to 1m30s.":                        func(b *core.Boot) { b.IntervalMS = 90_000 },
-		"An edit changed rule a.":                                    func(b *core.Boot) { b.Params.OwnerRules[0].Exit = true },
-		"An edit added rule b and removed rule a.":                   func(b *core.Boot) { b.Params.OwnerRules[0].Name = "b" },
+		"An edit changed risk.stopLossBps from 200 to 300.": func(b *core.Boot) { b.Params.Risk.Stops.LossBps = 300 },
+		"An edit removed risk.stopLossBps.":                 func(b *core.Boot) { b.Params.Risk.Stops.LossBps = 0 },
+		"An edit set tick.interval to 1h.":                  func(b *core.Boot) { b.IntervalMS = 3_600_000 },
+		"An edit set tick.interval to 1m30s.":               func(b *core.Boot) { b.IntervalMS = 90_000 },
+		"An edit changed rule a.":                           func(b *core.Boot) { b.Params.OwnerRules[0].Exit = true },
+		"An edit added rule b and removed rule a.":          func(b *core.Boot) { b.Params.OwnerRules[0].Name = "b" },
+
 		"An edit changed a setting that the ledger does not record.": func(b *core.Boot) { b.Config = "other" },
 		"The daemon went from version 1 to 2.": func(b *core.Boot) {
 			b.Version = "2"

@@ -320,11 +320,11 @@ func (t *teller) takeShutdown(rec *records.Record) error {
 	if err != nil {
 		return err
 	}
-	text := explain.Stopped
+	e := Entry{Kind: Stopped, Message: explain.Stopped + " " + t.units.Holding(&t.books().Position)}
 	if end.Reason != "asked to stop" && t.books().Halted == "" { // A halt has its own entry.
-		text = explain.WithDetail(explain.Line(text), end.Reason)
+		e.Detail = end.Reason
 	}
-	t.tell(Entry{Kind: Stopped, Message: explain.Sentences(text, t.units.Holding(&t.books().Position))})
+	t.tell(e)
 	return nil
 }
 

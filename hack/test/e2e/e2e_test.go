@@ -222,12 +222,13 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 // the plugin must still tell of that quarantine, of the failed sources a and b, and of the sale.
 func expectTheMorningAfter(t *testing.T, name string, q *v1alpha1.QuarantineStatus) {
 	t.Helper()
-	before, _ := eventually(t, name, 30*time.Second, "the end of the last quarantine", func(td v1alpha1.TauDaemon) bool {
+	before, _ := eventually(t, name, 30*time.Second, "the quarantine's end", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.LastQuarantine != nil && !td.Status.LastQuarantine.Ended.IsZero()
 	})
 	last := before.Status.LastQuarantine
 	same := last.Incident == q.Incident && last.Reason == q.Reason && last.Tick == q.SinceTick
-	if !same || !strings.Contains(last.Cause, "price sources") || last.Began.IsZero() || !last.Began.Before(&last.Ended) {
+	timed := !last.Began.IsZero() && last.Began.Before(&last.Ended)
+	if !same || !timed || !strings.Contains(last.Cause, "price sources") {
 		t.Fatalf("expected %+v with its cause and times in status.lastQuarantine, found %+v", q, last)
 	}
 
