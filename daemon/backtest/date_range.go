@@ -41,6 +41,9 @@ func (d *Data) slice(i, j int) *Data {
 	if d.Kind == Candles {
 		part.Candles = d.Candles[i:j]
 	}
+	if d.Kind == Ticks {
+		part.seqs = d.seqs[i : j+1]
+	}
 	return &part
 }
 

@@ -25,6 +25,14 @@
 // A quarantine that needs manual release ends the run, or is released after a configured time.
 // The first invalid or missing response of a strategy is an error.
 //
+// # A run on a ledger
+//
+// [ReadLedger] makes a recording of an agent's ticks. The loop begins with the recorded state, and gets
+// each source's quote or error, the commands, the restarts and the stop checks at their recorded times:
+// see ledger_rerun.go. The paper venue fills the orders as it does for a Paper agent, and a quarantine
+// ends no run. [Comparison] lists the trades that differ from the recorded ones, and its notes name what
+// the ledger could not supply. The ledger is only read.
+//
 // # Search
 //
 // [Search] runs many configurations, each over the in-sample part of a recording and over its
@@ -36,7 +44,7 @@
 // is no look-ahead: no tick depends on a price that was not known at its time. A step within a candle
 // depends on that candle's range, and so does the extra tick that sells when the trading hours end there.
 //
-// The configuration's sources are not used. The recording stands for oracle.minQuorum equal
+// The configuration's sources are not used. A price file stands for oracle.minQuorum equal
 // sources, so there is a quorum whenever the recording is fresh. The summary notes that this proves
 // nothing about a quorum.
 //

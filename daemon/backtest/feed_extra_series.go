@@ -11,7 +11,7 @@ import (
 // WithSeries returns a copy of d with s, the next entry of strategy.series, and its remarks added.
 // It fails if s has no up-to-date candle at any tick after the warm-up.
 func (d *Data) WithSeries(s strategy.Series, remarks []string) (*Data, error) {
-	if !slices.ContainsFunc(d.Candles[d.LeadIn:], func(c candle.Candle) bool { return !d.isLate(&s, c.MS) }) {
+	if !d.isEverCurrent(&s) {
 		return nil, fmt.Errorf("expected whole candles of the series %s from %s, found none", s.Name, periodOf(d))
 	}
 	if n := len(s.At(d.Rows[d.LeadIn].MS).Bars); n < s.History {
@@ -25,6 +25,14 @@ func (d *Data) WithSeries(s strategy.Series, remarks []string) (*Data, error) {
 		extended.Notes = append(extended.Notes, "series "+s.Name+": "+remark)
 	}
 	return &extended, nil
+}
+
+// isEverCurrent reports whether a series has an up-to-date candle at any tick after the warm-up.
+func (d *Data) isEverCurrent(s *strategy.Series) bool {
+	if d.Kind == Ticks {
+		return slices.ContainsFunc(d.Rows, func(tick Row) bool { return !d.isLate(s, tick.MS) })
+	}
+	return slices.ContainsFunc(d.Candles[d.LeadIn:], func(c candle.Candle) bool { return !d.isLate(s, c.MS) })
 }
 
 // isLate reports whether a series is late for the candle that opens at a time.

@@ -259,9 +259,7 @@ func (s *Search) parts(c *Candidate) ([]part, error) {
 // or the windows of the built-in signal. Otherwise every fold would run over all earlier data
 // again.
 func (d *Data) withWarmUp(c *config.Config) *Data {
-	signal := &c.Params.Signal
-	ticks := max((c.Strategy.History+1)*max(c.Strategy.Every, 1),
-		int64(max(signal.BandWindow, signal.TrendWindow, signal.VolumeWindow)))
+	ticks := warmUpTicks(c)
 	first := d.LeadIn - int(ticks)
 	if d.Kind == Trades {
 		first = d.rowAt(d.Rows[d.LeadIn].MS - ticks*c.Tick.Interval.Milliseconds())
@@ -270,6 +268,13 @@ func (d *Data) withWarmUp(c *config.Config) *Data {
 	part := d.slice(first, len(d.Rows))
 	part.LeadIn = d.LeadIn - first
 	return part
+}
+
+// warmUpTicks returns the number of ticks that fill the strategy's history, or the windows of the built-in signal.
+func warmUpTicks(c *config.Config) int64 {
+	signal := &c.Params.Signal
+	return max((c.Strategy.History+1)*max(c.Strategy.Every, 1),
+		int64(max(signal.BandWindow, signal.TrendWindow, signal.VolumeWindow)))
 }
 
 // runAll fills in the results: those of a candidate's parts are adjacent.

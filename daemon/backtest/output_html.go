@@ -50,9 +50,10 @@ func Report(w io.Writer, name string, s *Summary) error {
 		"held":        func(t trades.Trade) string { return s.runOf(&t).held(t) },
 		"marketTable": s.marketTable, "describeMarkets": s.describeMarkets,
 		"span": span, "withSetting": withSetting, "pushed": func() bool { return s.pushed },
-		"exit":    trades.ExitLabel,
-		"ordinal": func(i int) int { return i + 1 },
-		"costs":   func(t trades.Trade) string { return s.money(t.Gross - t.Net) },
+		"comparisons": s.comparisons,
+		"exit":        trades.ExitLabel,
+		"ordinal":     func(i int) int { return i + 1 },
+		"costs":       func(t trades.Trade) string { return s.money(t.Gross - t.Net) },
 	}).Parse(reportPage)
 	if err != nil {
 		return err

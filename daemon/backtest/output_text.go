@@ -29,6 +29,7 @@ func (s *Summary) Print(w io.Writer) error {
 	if s.Agent != "" {
 		b.WriteString(terminal.Line(s.Agent) + "\n")
 	}
+	s.printComparisons(&b)
 	b.WriteString(s.headline() + "\n\n")
 	for _, part := range []struct {
 		write func(io.Writer)
@@ -326,7 +327,7 @@ func (s *Summary) describePeriod() string {
 
 // clock formats a UTC time as finely as the data needs.
 func (s *Summary) clock(ms int64) string {
-	if ms == 0 && s.Agent != "" {
+	if ms == 0 && (s.Agent != "" || s.Data.Kind == Ticks) {
 		return "unknown"
 	}
 	layout := time.DateTime

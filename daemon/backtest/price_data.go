@@ -33,7 +33,7 @@ type Data struct {
 	Kind Kind
 	// Rows are sorted by MS. Several trades may have the same MS.
 	Rows []Row
-	// Candles has the candle of each row; nil for trades.
+	// Candles has the candle of each row; nil for trades. For a ledger, it has those of [Data.WithWarmUp].
 	Candles []candle.Candle
 	// SpacingMS is the candle interval, and 0 for trades.
 	SpacingMS int64
@@ -49,6 +49,10 @@ type Data struct {
 	// may be wrong.
 	BaseVolume      bool
 	QualityWarnings []candle.QualityWarning
+
+	// ledger is set by [ReadLedger]. seqs has the sequence number of each row's tick, and then that of their end.
+	ledger *recording
+	seqs   []uint64
 }
 
 // NewData returns the recording of a series.

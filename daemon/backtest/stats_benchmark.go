@@ -60,6 +60,11 @@ func (d *Data) buyAndHold(c *config.Config) BuyAndHold {
 			i++
 		}
 	})
+	return h.afterCosts(c)
+}
+
+// afterCosts returns the benchmark with the costs of the paper venue.
+func (h BuyAndHold) afterCosts(c *config.Config) BuyAndHold {
 	if h.Qty == 0 {
 		return h
 	}

@@ -106,6 +106,11 @@ func parseData(values []string, file *manifest.Portfolio, markets []*testedMarke
 			}
 		}
 	}
+	return all, nil
+}
+
+// checkComplete returns an error unless each market has a recording.
+func (all recordings) checkComplete(markets []*testedMarket) error {
 	var missing []string
 	for _, m := range markets {
 		if all.find(m.name()) == nil {
@@ -113,10 +118,10 @@ func parseData(values []string, file *manifest.Portfolio, markets []*testedMarke
 		}
 	}
 	if missing != nil {
-		return nil, fmt.Errorf("--data: expected a file for each market, found none for %s; add --data %s=FILE, "+
+		return fmt.Errorf("--data: expected a file for each market, found none for %s; add --data %s=FILE, "+
 			"or name one market with --agent", strings.Join(missing, ", "), missing[0])
 	}
-	return all, nil
+	return nil
 }
 
 // seriesKeys resolves a --data key, which names a candle series or its market, to recording keys.

@@ -75,7 +75,7 @@ func TestMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 		"init --markets OP/USD ETH/USD": "expected a folder, found the market ETH/USD; separate markets with a comma",
 		"backtest -c FILE":              "missing --data; run taud download in this folder first",
 		"backtest --data":               "--data needs a value: files of candles",
-		"backtest --from 2010":          `--from: expected a date such as 2025-01-31, found "2010"`,
+		"backtest --from 2010":          "--from: expected an age such as 12h or 7d, or a time such as 2026-01-02",
 		"pause --wait 5":                `--wait: expected a duration in s, m, h or d, such as 30s or 2d, found "5"`,
 		"resolve a --quantity 1":        "missing --price; for example: taud resolve ORDER-ID --quantity",
 		"spec check gone.tau":           "gone.tau: no such file or directory",

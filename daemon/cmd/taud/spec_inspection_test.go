@@ -139,7 +139,7 @@ func TestReplayFindsTheFirstTickThatAnEditChanges(t *testing.T) {
 		{"an edit", a.Dir, editedKernel(t, holdsWhileStale...), first},
 		{"its streams", backup, editedKernel(t, holdsWhileStale...),
 			"kernel.tau\n  out  state is 1, and was 0\n  out  sell_signal is 0, and was 1\n"},
-		{"what follows", backup, editedKernel(t, holdsWhileStale...), "run taud backtest"},
+		{"what follows", backup, editedKernel(t, holdsWhileStale...), "run taud backtest --data " + backup},
 		{"a folder without specs", a.Dir, t.TempDir(), "expected kernel.tau or a supporting spec"},
 	} {
 		_, out, stderr := runCLI(t, "replay", c.ledger, "--specs-dir", c.specs)

@@ -61,7 +61,7 @@ func (c *Collector) addCandles(obs *core.Observation, closed []candle.Candle, st
 		return
 	}
 	missed := max(unseen, newest-core.MaxMissedCandles)
-	c.latest.WarmUp = digest(closed[:missed])
+	c.latest.WarmUp = Digest(closed[:missed])
 	for _, bar := range closed[missed:newest] {
 		c.latest.Missed = append(c.latest.Missed, recorded(bar))
 	}
@@ -86,8 +86,8 @@ func recorded(c candle.Candle) core.Candle {
 	return core.Candle{MS: c.MS, Open: c.Open, High: c.High, Low: c.Low, Close: c.Close, Volume: c.Volume.String()}
 }
 
-// digest summarizes the candles that a record does not list.
-func digest(candles []candle.Candle) core.WarmUp {
+// Digest summarizes the candles that a record does not list.
+func Digest(candles []candle.Candle) core.WarmUp {
 	if len(candles) == 0 {
 		return core.WarmUp{}
 	}

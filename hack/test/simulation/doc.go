@@ -230,6 +230,14 @@
 //
 //	go test ./hack/test/simulation -v -run 'AfterAGap$|WhatAGapCosts' -seeds 0-500
 //
+// # Backtests on ledgers
+//
+// In ledger_backtest_test.go, the ledger of a Paper seed is backtested with its first manifest. Every trade must be
+// the recorded one, unless a note names its tick and the cause. The test prints both counts. The trait flaky
+// is left out, because no manifest can turn it on. With -keepflaky, a rare ledger differs without a note.
+//
+//	TAUDAEMON_FULL=1 go test ./hack/test/simulation -v -run PaperLedgersOfManySeeds -seeds 0-200
+//
 // # Late sources
 //
 // A seed of late_sources_test.go draws a source that hangs, on any venue and at any phase of the ticks, and then a

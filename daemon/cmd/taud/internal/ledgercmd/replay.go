@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -43,7 +44,7 @@ func ReplayCommand() *cobra.Command {
 			if hasUntriedRules(&a, args[0], edited) {
 				result = "the ledger agrees with its own rules, but those of " + a.File + " were not tried"
 				fmt.Fprintf(c.ErrOrStderr(), "warning: the ledger was not written with the rules of %s, and a replay "+
-					"does not try them; run taud backtest, or try a rule file with --specs-dir\n", a.File)
+					"does not try them; to try them, run %s\n", a.File, backtestOf(args[0], &a))
 			}
 			if inTau.Process.Binary != "" {
 				return replayInTau(c, args[0], inTau, asJSON)
@@ -153,9 +154,21 @@ func replayEdited(c *cobra.Command, dir string, a *cli.AgentFlags, asJSON bool) 
 		}
 		p.Linef("  %-3s  %s is %s, and was %s", change.Direction, change.Stream, change.Edited, change.Recorded)
 	}
-	p.Linef("Later ticks can't be compared, because the agent would no longer be in the recorded state. " +
-		"To see what follows, run taud backtest with the same specs.")
+	p.Linef("A replay ends here, because the agent would no longer be in the recorded state. "+
+		"To see every trade that these specs change, run %s", backtestOf(dir, a))
 	return p.Err()
+}
+
+// backtestOf returns the command that runs the agent and the specs that a names on the ledger in dir.
+func backtestOf(dir string, a *cli.AgentFlags) string {
+	flags := []suggest.Flag{
+		{Name: "--data", Value: dir}, {Name: "--agent", Value: a.Agent},
+		{Name: "--specs-dir", Value: a.Machine.SpecsDir}, {Name: "--kernel", Value: a.Machine.Kernel},
+	}
+	if a.FileGiven {
+		flags = append(flags, suggest.Flag{Name: "--config", Value: a.File})
+	}
+	return "taud backtest" + suggest.Join(flags...)
 }
 
 // printQuarantine names the cause of a quarantine that only the edited specs begin.
