@@ -49,6 +49,7 @@ var notRun = map[string]string{
 	"--tau-bin":         "it needs the Tau binary; the tests of daemon/loop/replay use its double",
 	"-S error":          "it runs the Tau binary",
 	"# sends orders":    "it needs an exchange, like taud check --venue",
+	"# on the paper":    "it needs trades on an exchange's prices; the backtest's page runs it on simulated ones",
 	"# on that year":    "it needs the files of taud download",
 	"taud check --venue": "it needs exchanges; TestGoingLiveWithAPreflightAtEachStepLong takes the same steps " +
 		"against our fakes",
