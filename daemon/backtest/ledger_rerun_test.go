@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/taudaemon/taudaemon/daemon/backtest"
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
@@ -206,6 +207,8 @@ func TestRerunGivesTheRealCostsOfALiveLedger(t *testing.T) {
 	expectText(t, rerun(a), "1 with other fills, 0 decided otherwise",
 		"The real orders cost 26.0 bps of their value in fees, and 8.0 bps in slippage.",
 		"The backtest assumes 10.0 and 0.0")
+
+	expectSameTrades(t, rerun(a, "economics: {feeBpsBuy: 26, feeBpsSell: 26}", "venue: {paper: {slippageBps: 8}}"), 1)
 }
 
 // The real buy was dearer, so the backtest's stop order has a lower trigger than the one that has sold.
@@ -249,6 +252,23 @@ func TestRerunUsesTheRecordedSignalsOrAsksAgain(t *testing.T) {
 	unnamed := func(d backtest.Difference) bool { return d.Limit != backtest.OtherSignal }
 	if len(found) < 4 || slices.ContainsFunc(found, unnamed) {
 		t.Errorf("want each trade to differ because of its signal, got\n%s", textOf(t, other))
+	}
+}
+
+func TestHasSignalsRecognizesTheProgramOfAPod(t *testing.T) {
+	const program = "strategy: {signal: null, program: {command: [python3, ema.py], image: python, " +
+		"configMapRef: {name: files}, env: [{name: FAST, value: '12'}]}}"
+	inPod := configtest.New(t, config.Machine{Admitted: true}, agenttest.DefaultSpec, program)
+	boot := &core.Boot{LogicVersion: core.LogicVersion, Params: inPod.Params}
+	for change, want := range map[string]bool{
+		"risk: {stopLossBps: 300}":                          true,
+		"strategy: {history: 7}":                            false,
+		"strategy: {program: {command: [python3, new.py]}}": false,
+	} {
+		onHost := configtest.New(t, config.Machine{}, agenttest.DefaultSpec, program, change)
+		if got := backtest.HasSignals(boot, onHost); got != want {
+			t.Errorf("%s: want %v, got %v", change, want, got)
+		}
 	}
 }
 
