@@ -185,6 +185,10 @@ func (v Value) MarshalText() ([]byte, error) {
 
 // UnmarshalText reads what Parse reads.
 func (v *Value) UnmarshalText(text []byte) error {
+	if parsed, ok := parseUsual(text); ok {
+		*v = parsed
+		return nil
+	}
 	parsed, err := Parse(string(text))
 	if err != nil {
 		return err
@@ -192,6 +196,30 @@ func (v *Value) UnmarshalText(text []byte) error {
 	*v = parsed
 	return nil
 }
+
+// parseUsual is Parse for a number without a sign and below a billion, which can't overflow. It reports
+// false for any other text. A year's ledger has tens of millions of such numbers.
+func parseUsual(text []byte) (v Value, ok bool) {
+	point := len(text)
+	for i, c := range text {
+		switch {
+		case c-'0' <= 9:
+			v = 10*v + Value(c-'0')
+		case c == '.' && point == len(text) && i < len(text)-1:
+			point = i
+		default:
+			return 0, false
+		}
+	}
+	fraction := max(len(text)-point-1, 0)
+	if point == 0 || point > 9 || fraction > Digits {
+		return 0, false
+	}
+	return v * lastDigitUnits[fraction], true
+}
+
+// lastDigitUnits has the value of a number's last digit, by the number of digits after the point.
+var lastDigitUnits = [Digits + 1]Value{1e9, 1e8, 1e7, 1e6, 1e5, 1e4, 1e3, 100, 10, 1}
 
 func (v Value) append(b []byte) []byte {
 	if v < 0 {

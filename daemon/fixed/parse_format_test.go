@@ -153,7 +153,15 @@ func FuzzParse(f *testing.F) {
 	for _, seed := range []string{"0", "-1.5", "1e9", "0.1234567891", "9223372036.854775808", "1E-30", "00"} {
 		f.Add(seed)
 	}
+	for _, seed := range []string{"", ".", ".5", "5.", "1.2.3", "007.50", "999999999.999999999", "9999999999.5"} {
+		f.Add(seed)
+	}
 	f.Fuzz(func(t *testing.T, text string) {
+		var got Value
+		gotErr := got.UnmarshalText([]byte(text))
+		if want, err := Parse(text); got != want || (gotErr == nil) != (err == nil) {
+			t.Fatalf("UnmarshalText(%q): want %v, %v as from Parse, got %v, %v", text, want, err, got, gotErr)
+		}
 		for _, parse := range []func(string) (Value, error){Parse, ParseJSONNumber, ParseTruncate} {
 			v, err := parse(text)
 			if err != nil {

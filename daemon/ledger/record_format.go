@@ -127,6 +127,9 @@ func (r *Record) Body() json.RawMessage {
 	return append(json.RawMessage{'{'}, r.Line[r.body:]...)
 }
 
+// Members returns the part of Line after the header: the body's members, and the closing brace.
+func (r *Record) Members() []byte { return r.Line[r.body:] }
+
 // restoreMember begins the body of the record that Restore writes. That record begins a new
 // lineage.
 const restoreMember = `"restore":`
@@ -207,10 +210,19 @@ func decodeRecord(line []byte) (Record, *RecordError) {
 
 // decodeHeader does what decodeRecord does, but does not validate the body.
 func decodeHeader(line []byte) (Record, *RecordError) {
-	if len(line) > MaxRecord {
-		return Record{}, tooLong(len(line))
+	var r Record
+	if err := r.readHeader(line, true); err != nil {
+		return Record{}, err
 	}
-	r := Record{Line: line}
+	return r, nil
+}
+
+// readHeader sets Line, and the fields that the header has. It leaves Prev alone unless withPrev is set.
+func (r *Record) readHeader(line []byte, withPrev bool) *RecordError {
+	if len(line) > MaxRecord {
+		return tooLong(len(line))
+	}
+	r.Line = line
 	d := headerDecoder{line: line}
 	d.field = "v"
 	d.literal(`{"v":`)
@@ -222,7 +234,11 @@ func decodeHeader(line []byte) (Record, *RecordError) {
 	r.Seq = d.number()
 	d.field = "prev"
 	d.literal(`,"prev":"`)
-	d.hash(&r.Prev)
+	if withPrev {
+		d.hash(&r.Prev)
+	} else {
+		d.at = min(d.at+2*len(r.Prev), len(line))
+	}
 	d.field = "kind"
 	d.literal(`","kind":"`)
 	r.Kind = d.kind()
@@ -233,19 +249,19 @@ func decodeHeader(line []byte) (Record, *RecordError) {
 	d.literal(`,"epoch":`)
 	r.Epoch = d.number()
 	if d.err != nil {
-		return Record{}, d.err
+		return d.err
 	}
 
 	rest := line[d.at:]
 	switch {
 	case len(rest) == 1 && rest[0] == '}':
 		r.body = d.at
-		return r, nil
+		return nil
 	case len(rest) > 1 && rest[0] == ',':
 		r.body = d.at + 1
-		return r, nil
+		return nil
 	}
-	return Record{}, &RecordError{"body", `"}" or "," after the epoch`, quote(rest)}
+	return &RecordError{"body", `"}" or "," after the epoch`, quote(rest)}
 }
 
 // headerDecoder reads a line's header from left to right. After the first error its methods do

@@ -23,17 +23,18 @@ func learnShape(members []byte) *shape {
 	if !b.bind(reflect.ValueOf(&s.tick)) {
 		return nil
 	}
-	s.end = text[b.cut:]
+	s.text = text[len("{"):]
+	s.changes = make([]change, 0, len(s.slots))
 	return s
 }
 
-// binder walks through valid JSON and the value that was decoded from it, and cuts the text into slots.
-// Whatever it does not understand stays in the fixed text of a slot, where a change makes a new shape.
+// binder walks through valid JSON and the value that was decoded from it, and finds the slots.
+// Whatever it does not understand stays in the gap before a slot, where a change makes a new shape.
 type binder struct {
 	*shape
 	text   []byte
 	tokens *json.Decoder
-	// cut is the offset at which the next slot begins.
+	// cut is the offset at which the previous slot ends.
 	cut int
 }
 
@@ -60,11 +61,10 @@ func (b *binder) bind(v reflect.Value) bool {
 }
 
 func (b *binder) addSlot(field reflect.Value, value []byte, end int) {
-	s := slot{text: bytes.Clone(b.text[b.cut : end+1]), valueAt: end - len(value) - b.cut, field: field}
-	s.amount, _ = field.Addr().Interface().(*fixed.Value)
+	s := slot{gap: end - len(value) - b.cut, length: len(value), field: field, address: field.Addr().Interface()}
 	if s.set(value) {
 		b.slots = append(b.slots, s)
-		b.cut = end + 1
+		b.cut = end
 	}
 }
 

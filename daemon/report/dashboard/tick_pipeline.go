@@ -311,8 +311,7 @@ func (p *Page) streams(ctx context.Context, record string) ([]string, error) {
 		if rec.Kind != ledger.KindTick {
 			return nil
 		}
-		rec.Raw.Leaf = ledger.LeafOf(rec.Raw.Line)
-		inside, err = replay.Trace(p.LedgerDir, rec.Raw) //nolint:contextcheck // a replay reads only local files
+		inside, err = replay.Trace(p.LedgerDir, rec.Raw.Whole()) //nolint:contextcheck // it reads only local files
 		return cmp.Or(err, records.Stop)
 	})
 	if err != nil || inside == nil {
