@@ -144,7 +144,7 @@
 // An attacker with the signing key, which is stored in the directory, can forge an entire ledger.
 // One with an older copy of the volume can roll the ledger back. Neither is detectable from the
 // directory alone. To detect both, keep a head, a checkpoint and the verifier key externally, and
-// pass them to [Open] and [Verify]. docs/internals/tamper-matrix.md lists the cases.
+// pass them to [Open] and [Verify]. docs/internals/ledger.md lists the cases.
 //
 // Disk space. A segment's space is preallocated before its first record, so a full disk is detected
 // between two segments. The reserve is then released, and [Ledger.Space] sets Stop. When that space

@@ -300,7 +300,7 @@ func TestEveryTamperingIsFound(t *testing.T) {
 	}
 	slices.Sort(rows)
 	t.Logf("tamperings, by what found them: %v", by)
-	checkTable(t, filepath.Join("..", "..", "docs", "internals", "tamper-matrix.md"), rows)
+	checkTable(t, filepath.Join("..", "..", "docs", "internals", "ledger.md"), rows)
 }
 
 // cell returns an error for the table, with hashes and long texts shortened.
@@ -314,23 +314,16 @@ func cell(err error) string {
 	return "`" + strings.NewReplacer("|", "\\|", "`", "'", "\n", " ").Replace(text) + "`"
 }
 
+// checkTable compares the table of forgeries in a page with rows. The rest of the page is written by hand.
 func checkTable(t *testing.T, path string, rows []string) {
 	t.Helper()
-	page := `# Tamper detection matrix
-
-` + "`go test ./daemon/ledger -run EveryTampering -update`" + ` generates this page.
-It covers every field of every kind of record, every edit of lines, and every file. The
-attacker controls the volume, and recompresses sealed segments after editing them, but cannot change
-the trusted values: the head in the TauDaemon's status, and the ledger's verifier key.
-
-- *How* lists the forgeries with the same result. A name such as tick.ms is a changed field.
-- *Verify alone* is ` + "`taud ledger verify`" + ` with only the folder.
-- *With head and key* adds ` + "`--known-size --head --root --key`" + `.
-- *Start* is what the daemon detects before it ticks, with the head from its Lease. It does
-  not read the sealed segments before the newest snapshot; the scrubber and verify do.
-
-| What | How | Verify alone | With head and key | Start | Message of the first |
-|---|---|---|---|---|---|
-` + strings.Join(rows, "\n") + "\n"
-	golden.Compare(t, path, page)
+	const head = "| What | How | Verify alone | With head and key | Start | Message of the first |\n" +
+		"|---|---|---|---|---|---|\n"
+	page, err := os.ReadFile(path)
+	before, table, found := strings.Cut(string(page), head)
+	if !found {
+		t.Fatalf("%s: want a table that begins with\n%sgot none, and the error %v", path, head, err)
+	}
+	_, after, _ := strings.Cut(table, "\n\n")
+	golden.Compare(t, path, before+head+strings.Join(rows, "\n")+"\n\n"+after)
 }
