@@ -57,7 +57,7 @@ func (a *rerunAccounts) tick(e *loop.TickEvent, ms int64) {
 	decision.Facts.Price = a.price
 	a.book.tick(&obs, &decision, a.inPeriod(e.State))
 	if len(a.curve) >= mostPoints {
-		a.curve = halve(a.curve)
+		a.halveCurve()
 	}
 }
 
@@ -94,7 +94,7 @@ func (r *rerun) summary() (*Summary, error) {
 	a := &r.accounts
 	last := a.inPeriod(r.l.State())
 	if len(a.curve) == 0 { // The period has only extra ticks.
-		a.book.begin(candleAt(a.data.FirstMS, a.price), last)
+		a.book.begin(a.candleAt(a.data.FirstMS, a.price), last)
 		a.end(last)
 	}
 	a.hold(last, a.price) // A sale may follow the last tick.

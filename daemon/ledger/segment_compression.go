@@ -61,10 +61,7 @@ func (e *unpackError) Unwrap() error { return e.err }
 
 // openPacked opens a compressed segment for reading its lines. If sum is not nil, it also
 // receives the file's bytes.
-func openPacked(path string, sum hash.Hash) (io.ReadCloser, error) { return unpack(path, sum, false) }
-
-// unpack is openPacked. It skips zstd's own checksum if the caller has verified the file's signed hash.
-func unpack(path string, sum hash.Hash, verified bool) (io.ReadCloser, error) {
+func openPacked(path string, sum hash.Hash) (io.ReadCloser, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -74,9 +71,9 @@ func unpack(path string, sum hash.Hash, verified bool) (io.ReadCloser, error) {
 	if sum != nil {
 		in = io.TeeReader(in, sum)
 	}
-	p.in = bufio.NewReaderSize(in, 32<<10)
+	p.in = bufio.NewReaderSize(in, 256<<10)
 	p.decoder = unpackers.Get().(*zstd.Decoder)
-	if err := p.decoder.ResetWithOptions(p.in, zstd.IgnoreChecksum(verified)); err != nil {
+	if err := p.decoder.Reset(p.in); err != nil {
 		return nil, errors.Join(err, p.Close())
 	}
 	return p, nil
