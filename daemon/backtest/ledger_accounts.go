@@ -46,7 +46,9 @@ func (a *rerunAccounts) settle(ms int64) {
 
 // tick adds a tick that has ended at the Unix time ms.
 func (a *rerunAccounts) tick(e *loop.TickEvent, ms int64) {
-	a.journal.Decided(&core.Tick{Obs: e.Obs, Facts: &e.Decision.Facts, Act: e.Decision.Action, Request: e.State.Request})
+	a.journal.Decided(&core.Tick{
+		Obs: e.Obs, Facts: &e.Decision.Facts, Act: e.Decision.Action, Request: e.State.Request,
+	})
 	a.settle(ms)
 	obs := *e.Obs
 	decision := *e.Decision

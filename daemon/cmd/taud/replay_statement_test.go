@@ -255,7 +255,8 @@ looser    than before, from record 12 of …: rules
 	hash := fmt.Sprintf("%X", sha256.Sum256([]byte(edited)))
 	boot := a.Loop.Status().Boot
 	for name, want := range map[string]string{
-		hash: edited, hash[:8]: edited, "inline": boot.Params.OwnerRules[0].Spec, "01_profit_witness": boot.Specs[0].Text,
+		hash: edited, hash[:8]: edited,
+		"inline": boot.Params.OwnerRules[0].Spec, "01_profit_witness": boot.Specs[0].Text,
 	} {
 		if code, out, stderr := runCLI(t, "ledger", "spec", a.Dir, name); code != exitGood || out != want {
 			t.Errorf("%s: want the text %q, got exit code %d and %q%s", name, want, code, out, stderr)

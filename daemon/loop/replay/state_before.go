@@ -33,7 +33,7 @@ func Before(ctx context.Context, dir string, seq uint64) (*Replayer, uint64, err
 		if rec.Seq >= seq && rec.Kind == ledger.KindTick && settled {
 			return r, rec.Seq, nil
 		}
-		if err := r.Apply(rec); err != nil {
+		if err := r.Apply(rec); err != nil { //nolint:contextcheck // one record is quick
 			return nil, 0, err
 		}
 	}

@@ -307,11 +307,12 @@ func (p *Page) streams(ctx context.Context, record string) ([]string, error) {
 		return nil, err
 	}
 	var inside *trace.Tick
+	//nolint:contextcheck // Trace reads only local files
 	err = records.Read(ctx, p.LedgerDir, records.Start{Seq: seq, Bare: true}, func(rec *records.Record) (err error) {
 		if rec.Kind != ledger.KindTick {
 			return nil
 		}
-		inside, err = replay.Trace(p.LedgerDir, rec.Raw.Whole()) //nolint:contextcheck // it reads only local files
+		inside, err = replay.Trace(p.LedgerDir, rec.Raw.Whole())
 		return cmp.Or(err, records.Stop)
 	})
 	if err != nil || inside == nil {

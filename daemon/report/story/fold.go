@@ -230,7 +230,7 @@ func (s *Story) line(events []event) Line {
 	return l
 }
 
-// sum returns the end of a sentence on some trades, such as "3 closed, 1 won, -1.20 USD (3 timeout)."
+// sum returns the end of a sentence on some trades, as in "3 closed, 1 won, -1.20 USD (3 timeout)".
 func (s *Story) sum(closed []Closed, pnl fixed.Value) string {
 	won := 0
 	exits := map[string]int{}

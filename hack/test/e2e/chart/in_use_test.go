@@ -246,7 +246,7 @@ func podsNeedsAreKept(f *floor) {
 		f.deletes(f.admin, f.namespace))
 	f.expect("the old form of orphaning", "without --cascade=orphan",
 		f.deletes(f.admin, td, &client.DeleteOptions{Raw: &metav1.DeleteOptions{
-			OrphanDependents: new(true),
+			OrphanDependents: new(true), //nolint:staticcheck // the API server still accepts it
 		}}))
 	f.check(f.admin.Patch(f.Context(), td, merge(suspend)))
 	f.check(f.admin.Delete(f.Context(), td))

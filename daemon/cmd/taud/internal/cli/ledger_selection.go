@@ -148,7 +148,7 @@ func NoteIdle(c *cobra.Command, idle []*state.Agent, more string) {
 
 // RequireRecords returns an error if a folder that the user has named can be read, and has no record.
 func RequireRecords(dir string) error {
-	for range ledger.Scan(dir, 0) {
+	for range ledger.Scan(dir, 0) { //nolint:errcheck // the command's own read reports the damage
 		return nil
 	}
 	return fmt.Errorf("%s is not a ledger: expected records in it, found none", dir)
