@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
 	"github.com/taudaemon/taudaemon/daemon/report/story"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -47,6 +48,7 @@ func (p *plugin) archivedHistory(c *cobra.Command, name string, q story.Query) (
 	if err != nil {
 		return nil, err
 	}
+	defer interrupt.Remove(dir)()
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	fetched, err := p.fetchArchive(ctx, td, dir, q.Period.SinceMS)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"sync"
 	"syscall"
 	"time"
@@ -95,8 +96,13 @@ func Cleanup(f func()) (cancel func()) {
 // Remove is a [Cleanup] that deletes a file or a folder which this process has created.
 func Remove(path string) (cancel func()) {
 	return Cleanup(func() {
-		if os.RemoveAll(path) != nil { // The command may have added a file meanwhile.
-			_ = os.RemoveAll(path)
+		// The command may still be adding files. Under another name, the folder is out of its reach.
+		aside := fmt.Sprintf("%s.interrupted-%d", filepath.Clean(path), os.Getpid())
+		if os.Rename(path, aside) != nil {
+			aside = path
+		}
+		if os.RemoveAll(aside) != nil { // A file may have been in the making during the rename.
+			_ = os.RemoveAll(aside)
 		}
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -36,11 +37,18 @@ func runCommand(name string) {
 	interrupt.Remove("complete")()
 	defer interrupt.Remove("partial")()
 	done := func() {}
-	if name != "hangs" {
+	finishes := strings.HasPrefix(name, "finishes")
+	if finishes {
 		done = interrupt.Postpone()
 	}
 	fmt.Println("ready")
-	if name != "hangs" {
+	if name == "writes" {
+		<-ctx.Done()
+		for i := 0; ; i++ {
+			_ = os.WriteFile(fmt.Sprint("partial/", i%500), nil, 0o600) // It fails once the folder is gone.
+		}
+	}
+	if finishes {
 		<-ctx.Done()
 		time.Sleep(time.Second) // twice the grace period
 		fmt.Println("finished")
@@ -65,6 +73,7 @@ func TestSignalEndsACommand(t *testing.T) {
 	}{
 		{"hangs", syscall.SIGINT, result{exitCode, "", []string{"complete"}}},
 		{"hangs", syscall.SIGTERM, result{exitCode, "", []string{"complete"}}},
+		{"writes", syscall.SIGINT, result{exitCode, "", []string{"complete"}}},
 		{"finishes", syscall.SIGTERM, result{0, "finished\n", []string{"complete", "partial"}}},
 		{"finishes, then hangs", syscall.SIGINT, result{exitCode, "finished\n", []string{"complete"}}},
 	} {
