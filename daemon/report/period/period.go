@@ -4,6 +4,7 @@ package period
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -22,7 +23,7 @@ type Flags struct {
 }
 
 // AddTo gives a command the flags. length is how long the period is without --since, such as 24h. If
-// length is empty, the period begins with the ledger.
+// length is empty, the period begins with the ledger. Otherwise it ends now at the latest, so it can't begin later.
 func (p *Flags) AddTo(c *cobra.Command, length string) {
 	p.length = length
 	begins := "the first record"
@@ -49,11 +50,16 @@ func (p *Flags) parse(dashes string, now time.Time) (period records.Period, err 
 		return period, err
 	}
 	if ms, ok := span.Parse(p.length); ok && p.since == "" {
-		period.SinceMS = cmp.Or(period.UntilMS, now.UnixMilli()) - ms
+		period.SinceMS = min(cmp.Or(period.UntilMS, now.UnixMilli()), now.UnixMilli()) - ms
 		return period, nil
 	}
 	if period.SinceMS, err = ParseMoment(dashes+"since", p.since, now); err != nil {
 		return period, err
+	}
+	if p.length != "" && period.SinceMS > now.Add(time.Minute).UnixMilli() { // Two clocks may differ a little.
+		return period, fmt.Errorf("%ssince: expected a time before now, which is %s UTC, found %q, which is %s UTC",
+			dashes, now.UTC().Format(time.DateTime), p.since,
+			time.UnixMilli(period.SinceMS).UTC().Format(time.DateTime))
 	}
 	if period.EndsBefore(period.SinceMS) {
 		return period, fmt.Errorf(
@@ -66,8 +72,8 @@ func (p *Flags) parse(dashes string, now time.Time) (period records.Period, err 
 
 // ParseMoment returns the Unix time in milliseconds that a flag names, or 0 if text is empty. It accepts
 // an age, a date with an optional time and zone, a time of day within the last 24 hours, and the words
-// now, today and yesterday. A time without a zone is in UTC, as all commands print it. Any other text is
-// an error.
+// now, today and yesterday, the last two with an optional time. A time without a zone is in UTC, as all
+// commands print it. Any other text is an error.
 func ParseMoment(flag, text string, now time.Time) (int64, error) {
 	if text == "" {
 		return 0, nil
@@ -82,16 +88,15 @@ func ParseMoment(flag, text string, now time.Time) (int64, error) {
 
 func moment(text string, now time.Time) (ms int64, ok bool) {
 	const day = 24 * time.Hour
-	switch strings.ToLower(text) {
-	case "now":
+	if strings.EqualFold(text, "now") {
 		return now.UnixMilli(), true
-	case "today":
-		return now.Truncate(day).UnixMilli(), true
-	case "yesterday":
-		return now.Add(-day).Truncate(day).UnixMilli(), true
 	}
-	if age, ok := span.Parse(strings.TrimSuffix(text, " ago")); ok {
-		return now.UnixMilli() - age, true
+	word, timeOfDay, _ := strings.Cut(text, " ")
+	if back, named := map[string]time.Duration{"today": 0, "yesterday": day}[strings.ToLower(word)]; named {
+		return candle.ParseTime(strings.TrimSpace(now.Add(-back).Format(time.DateOnly) + " " + timeOfDay))
+	}
+	if ms, ok := age(strings.TrimSuffix(text, " ago")); ok {
+		return now.UnixMilli() - ms, true
 	}
 	if ms, ok := candle.ParseTime(text); ok {
 		return ms, true
@@ -101,4 +106,19 @@ func moment(text string, now time.Time) (ms int64, ok bool) {
 		ms -= day.Milliseconds()
 	}
 	return ms, ok && strings.ContainsAny(text, ":mM") // A bare 12 could be an age without its unit.
+}
+
+// ageInWords matches an age such as "2 days" or 1w. The first letter of its unit is that of package span.
+var ageInWords = regexp.MustCompile(`^([0-9.]+) ?(w|(?:week|day|hour|min|minute|second)s?)$`)
+
+func age(text string) (ms int64, ok bool) {
+	parts := ageInWords.FindStringSubmatch(text)
+	switch {
+	case parts == nil:
+		return span.Parse(text)
+	case parts[2][0] == 'w':
+		ms, ok = span.Parse(parts[1] + "d")
+		return 7 * ms, ok
+	}
+	return span.Parse(parts[1] + parts[2][:1])
 }
