@@ -27,6 +27,8 @@ type state struct {
 	name string
 	// since is the first tick of a quarantine.
 	since uint64
+	// sale is true if the block is that of a pending exit, and not of buys.
+	sale bool
 }
 
 // openState is a state that has not ended, with the entry of its beginning.
@@ -41,7 +43,8 @@ type openState struct {
 
 // outlastsDaemon reports whether a state is known to apply while no daemon ticks.
 func (s *state) outlastsDaemon() bool {
-	return s.kind == Quarantined || s.kind == Blocked && fault.Of(s.code).Command == string(controlcmd.Resume)
+	return s.kind == Quarantined ||
+		s.kind == Blocked && !s.sale && fault.Of(s.code).Command == string(controlcmd.Resume)
 }
 
 // states has the states that have not ended, oldest first.
@@ -104,12 +107,24 @@ func (t *teller) findStates(tick *core.Tick) {
 	s.addBlock(reason.Flatten, latch.Flattened)
 	s.addBlock(reason.OutsideTradingHours, o.Closed != "")
 	s.addBlock(reason.StalePrices, !f.Fresh.OK && !tick.Quarantine.Active)
+	if t.saleWaits(tick) {
+		s.now = append(s.now, state{kind: Blocked, code: tick.Denied, sale: true})
+	}
 	s.exact = len(s.now)
 	s.addBlock(f.Risk.NoEntry, inferable(f.Risk.NoEntry))
 	if tick.Position == 0 {
 		first := tick.FirstBlock()
 		s.addBlock(first, inferable(first) && (first != reason.RiskLimit || !tick.Quarantine.Active))
 	}
+}
+
+// saleWaits reports whether something keeps the agent from a sale, other than that very sale in flight.
+func (t *teller) saleWaits(tick *core.Tick) bool {
+	if tick.Exit == "" || tick.Denied == "" || tick.Position == 0 || tick.Cancel != "" {
+		return false
+	}
+	open := t.books().Open
+	return open == nil || open.Side != core.Sell || open.Trigger > 0 || tick.Obs.Unresolved != nil
 }
 
 // addBlock adds a block if it applies, unless it is a normal part of trading, such as the cooldown.
@@ -146,7 +161,7 @@ func (t *teller) strategyDown(o *core.Observation) bool {
 
 // hidden reports whether a state may still apply although the tick does not show it.
 func (s *openState) hidden(tick *core.Tick) bool {
-	if s.code == reason.StalePrices {
+	if s.code == reason.StalePrices && !s.sale {
 		return !tick.Facts.Fresh.OK
 	}
 	if !s.inferred {
@@ -177,6 +192,8 @@ func (s *state) allClear() string {
 		return "Source " + s.name + " has a good price again."
 	case s.kind == StrategyDown:
 		return "The strategy responds again."
+	case s.sale:
+		return "The sale no longer waits for that reason."
 	case s.code == reason.OwnerRule:
 		return "Rule " + s.name + " no longer blocks buys."
 	}
@@ -227,6 +244,9 @@ func (t *teller) beginning(s state, tick *core.Tick) (Entry, error) {
 	case s.kind == StrategyDown:
 		e.Message = explain.Sentences(fault.Of(fault.StrategyDown).Statement())
 		e.Detail = tick.Obs.Proposal.Missing
+	case s.sale:
+		e.Code = "sale " + e.Code
+		e.Message, e.Detail = t.units.SaleWaits(tick)
 	case s.code == reason.OwnerRule:
 		e.Code = "rule " + s.name
 		for i := range tick.Facts.Rules {

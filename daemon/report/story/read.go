@@ -53,6 +53,9 @@ func Read(ctx context.Context, dir string, q Query) (*Story, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := t.trades.NameAgent(ctx, dir); err != nil {
+		return nil, err
+	}
 	endMS := q.Now.UnixMilli()
 	if q.Period.EndsBefore(endMS) {
 		endMS = q.Period.UntilMS

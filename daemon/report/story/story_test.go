@@ -209,6 +209,17 @@ func TestHistoryNamesALossLimitWithItsAmounts(t *testing.T) {
 	expect(t, a, records.Period{}, "loss-limit")
 }
 
+// After a crash, the agent must first learn whether the last process has sold.
+func TestHistoryTellsWhyASaleWaited(t *testing.T) {
+	a := agenttest.New(t)
+	a.Start()
+	a.Until("a position", 10, a.Holding)
+	a.Restart()
+	a.Until("the exit", 60, a.Flat)
+	a.Stop()
+	expect(t, a, records.Period{}, "sale-waits")
+}
+
 func TestHistoryTellsEachKindOfCommand(t *testing.T) {
 	a := agenttest.New(t, "market: ETH/USD")
 	a.Start()

@@ -70,9 +70,24 @@ func ReadPeriod(ctx context.Context, dir string, period records.Period) (*List, 
 	if !begun {
 		r.BeginPeriod(period.SinceMS)
 	}
+	if err := r.NameAgent(ctx, dir); err != nil {
+		return nil, err
+	}
 	list := r.List()
 	list.Period = period
 	return list, nil
+}
+
+// NameAgent gives a Reader that has taken no record the agent's name and market, from the first record of the
+// ledger in dir. Call it after a [Walk], whose period may have ended before that record.
+func (r *Reader) NameAgent(ctx context.Context, dir string) error {
+	if r.next > 0 {
+		return nil
+	}
+	return records.Read(ctx, dir, records.Start{}, func(rec *records.Record) error {
+		r.boot = rec.Boot()
+		return records.Stop
+	})
 }
 
 // opening is what a Journal knew when its period began. It is zero for a whole ledger.
