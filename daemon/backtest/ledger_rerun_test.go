@@ -156,6 +156,25 @@ func TestRerunBeginsAndEndsAtAnyTick(t *testing.T) {
 	}
 }
 
+func TestRerunAroundACrashJustAfterABuy(t *testing.T) {
+	a := agenttest.New(t)
+	a.Start()
+	a.Until("a position", 10, a.Holding)
+	a.Restart()
+	restarted := a.Clock.Now()
+	a.Tick(30)
+	a.Stop()
+	for after := range 8 {
+		from := restarted.Add(time.Duration(after) * time.Second)
+		s, err := backtest.Run(t.Context(), rerunOptions(a, from, time.Time{}))
+		a.Must(err)
+		expectSameTrades(t, s, 2)
+	}
+	if c := rerun(a, "economics: {capital: '50'}").Comparison; len(c.Differences) == 0 || len(c.Notes) > 0 {
+		t.Errorf("want differences, and no note that blames the crash for them, got %+v", c)
+	}
+}
+
 func TestRerunExplainsEachDifference(t *testing.T) {
 	a := agenttest.New(t)
 	a.Price = func(tick uint64) string { return fmt.Sprint(100 - float64(tick)/10) }

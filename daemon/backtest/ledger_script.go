@@ -18,6 +18,8 @@ type script struct {
 	// played counts the events that have begun. written is true once the loop has written the last of those too.
 	played  int
 	written bool
+	// ordered is true once the loop has written an outcome since the first of the events.
+	ordered bool
 	// detached is true while the loop does work that the recorded agent did not have.
 	detached bool
 	// onPaper is true if the paper venue has filled the recorded orders.
@@ -98,6 +100,7 @@ func (s *script) enter() {
 func (s *script) clear() {
 	s.events = s.events[:0]
 	s.played = 0
+	s.ordered = false
 }
 
 // inStep reports whether the loop has the stance that the recorded agent had before e.
@@ -123,12 +126,13 @@ func (s *script) killed() bool {
 func (s *script) cutShort() bool {
 	boot := &s.events[s.played-1]
 	ordersNext := boot.stance.exits || s.played > 1 && s.events[s.played-2].outcome != nil
-	return ordersNext && boot.stance.holds && boot.stance.order == "" && !s.inStep(boot)
+	return s.ordered && ordersNext && boot.stance.holds && boot.stance.order == "" && !s.inStep(boot)
 }
 
 // Commit implements loop.Ledger.
 func (s *script) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error) {
 	receipt, err := s.unrecorded.Commit(kind, ms, epoch, body)
+	s.ordered = s.ordered || kind == ledger.KindOutcome
 	if s.detached || s.played == 0 {
 		return receipt, err
 	}
