@@ -139,6 +139,22 @@ func List(root string) (all []*Agent, err error) {
 	return all, err
 }
 
+// Within is [List] for a folder that a user names. That is a data folder, or the folder of one name in it.
+func Within(dir string) ([]*Agent, error) {
+	all, err := List(dir)
+	if len(all) > 0 || err != nil {
+		return all, err
+	}
+	dir = filepath.Clean(dir)
+	names, err := folders(dir)
+	for _, folder := range names {
+		if id, ok := agentspec.ParseIdentity(filepath.Base(dir) + "/" + folder); ok {
+			all = append(all, Find(&config.Machine{DataDir: filepath.Dir(dir)}, id))
+		}
+	}
+	return all, err
+}
+
 // folders returns the names of the folders in dir, and of the links to folders.
 func folders(dir string) (names []string, err error) {
 	entries, err := os.ReadDir(dir)

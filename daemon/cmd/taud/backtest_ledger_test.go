@@ -58,6 +58,8 @@ func TestBacktestOnALedgerTakesOrRefusesEachFlag(t *testing.T) {
 	const same = "The backtest makes the same 12 trades as the agent."
 	expectBacktests(t, []backtestCase{
 		{"--data data", 0, same},
+		{"--data data/test", 0, same},
+		{"--data data/test/", 0, same},
 		{"--data data/test/paper-ETH-USD", 0, same},
 		{"--data data/test/paper-ETH-USD/ledger", 0, same},
 		{"--data test=data", 0, same},
@@ -70,6 +72,7 @@ func TestBacktestOnALedgerTakesOrRefusesEachFlag(t *testing.T) {
 		{"--data data --set economics.feeBpsBuy=10,20", 0, "walk-forward"},
 		{"--data data --from 1h", 2, "--from: expected a time before the ledger's end, which is 2023-11-14"},
 		{"--data data --to 2020-01-01", 2, "expected a tick with a price in that period"},
+		{"--data data --from 1h --to 2h", 2, "--to: expected a time after --from"},
 		{"--data data --ledger out", 2, "--ledger: "},
 		{"--data data --set tick.interval=2s", 2, "--set tick.interval: "},
 		{"--data data --candle-by-candle", 2, "--candle-by-candle: "},
