@@ -16,7 +16,7 @@ const (
 	// progressDelay is how long a command must have been silent before a bar appears.
 	progressDelay = time.Second
 	redrawPause   = 200 * time.Millisecond
-	barWidth      = 40
+	barWidth      = 30
 )
 
 // progressLine is the terminal's last line, which shows how far a command is. A [Writer] erases it
@@ -90,8 +90,29 @@ func Doing(ctx context.Context, step string) {
 func drawProgress(text string) {
 	if !progressLine.midLine {
 		progressLine.drawn = true
-		fmt.Fprint(progressLine.out, "\r\x1b[K", Line(text))
+		fmt.Fprint(progressLine.out, "\r\x1b[K", fitted(Line(text), columns(progressLine.out)))
 	}
+}
+
+// columns returns the present width of a terminal, or 0 if it is unknown.
+func columns(out io.Writer) int {
+	file, ok := out.(*os.File)
+	if !ok {
+		return 0
+	}
+	width, _, err := term.GetSize(int(file.Fd()))
+	if err != nil {
+		return 0
+	}
+	return width
+}
+
+// fitted cuts a text so that it leaves the last column free. A line that wraps could not be erased.
+func fitted(text string, width int) string {
+	if letters := []rune(text); width > 0 && len(letters) >= width {
+		return string(letters[:width-1])
+	}
+	return text
 }
 
 // eraseProgress makes room for text, which is about to be printed.

@@ -11,7 +11,7 @@ import (
 
 func TestProgressLineNeverMeetsOutput(t *testing.T) {
 	const erase = "\r\x1b[K"
-	half := erase + "[" + strings.Repeat("=", 20) + strings.Repeat(" ", 20) + "]  50 % read"
+	half := erase + "[" + strings.Repeat("=", 15) + strings.Repeat(" ", 15) + "]  50 % read"
 	for script, want := range map[string]string{
 		"bar":                      "",
 		"wait bar bar":             half,
@@ -46,6 +46,14 @@ func TestProgressLineNeverMeetsOutput(t *testing.T) {
 				t.Errorf("%s: want %q, got %q", script, want, got)
 			}
 		})
+	}
+}
+
+func TestProgressLineNeverWraps(t *testing.T) {
+	for width, want := range map[int]string{0: "größe", 1: "", 4: "grö", 5: "größ", 6: "größe"} {
+		if got := fitted("größe", width); got != want {
+			t.Errorf("in %d columns: want %q, got %q", width, want, got)
+		}
 	}
 }
 

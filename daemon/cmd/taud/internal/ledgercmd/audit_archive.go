@@ -38,7 +38,7 @@ func auditArchive(c *cobra.Command, url, dir string, asJSON bool) error {
 	if err != nil {
 		return err
 	}
-	replayed, err := replay.Ledger(dir, progress(c.ErrOrStderr()))
+	replayed, err := replay.Ledger(dir, progress(c))
 	if err != nil {
 		return cli.AsCheckFailure(err)
 	}

@@ -27,7 +27,7 @@ func backupCommand() *cobra.Command {
 			if args[1] == "-" {
 				return cli.AsCheckFailure(ledger.BackupTar(args[0], terminal.Exact(c.OutOrStdout())))
 			}
-			r, err := ledger.Backup(args[0], args[1], progress(c.ErrOrStderr()))
+			r, err := ledger.Backup(args[0], args[1], progress(c))
 			if err != nil {
 				return cli.AsCheckFailure(err)
 			}
@@ -52,7 +52,7 @@ func restoreCommand() *cobra.Command {
 			if err := state.RefuseRoot(args[1], filepath.Dir(args[1])); err != nil {
 				return err
 			}
-			r, head, old, err := ledger.Replace(args[0], args[1], time.Now().UnixMilli(), progress(c.ErrOrStderr()))
+			r, head, old, err := ledger.Replace(args[0], args[1], time.Now().UnixMilli(), progress(c))
 			if err != nil {
 				return cli.AsCheckFailure(err)
 			}

@@ -52,7 +52,7 @@ func ReplayCommand() *cobra.Command {
 			if edited {
 				return replayEdited(c, args[0], &a, asJSON)
 			}
-			r, err := replay.Ledger(args[0], progress(c.ErrOrStderr()))
+			r, err := replay.Ledger(args[0], progress(c))
 			if errors.As(err, new(*audit.Error)) || errors.As(err, new(*replay.DivergedError)) {
 				return lastLineOf(cli.CheckError{Err: err})
 			}
@@ -115,7 +115,7 @@ func replayEdited(c *cobra.Command, dir string, a *cli.AgentFlags, asJSON bool) 
 		},
 		Rules: func(b *core.Boot) ([]rules.Rule, error) { return replaceRuleFiles(b, files) },
 		Zone:  agentspec.LoadZone,
-	}, progress(c.ErrOrStderr()))
+	}, progress(c))
 	if err != nil {
 		return cli.AsCheckFailure(err)
 	}
