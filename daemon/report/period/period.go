@@ -61,6 +61,9 @@ func (p *Flags) parse(dashes string, now time.Time) (period records.Period, err 
 			dashes, now.UTC().Format(time.DateTime), p.since,
 			time.UnixMilli(period.SinceMS).UTC().Format(time.DateTime))
 	}
+	if period.EndsBefore(period.SinceMS) && clockTime.MatchString(p.until) { // From 09:00 to 17:00, asked at noon.
+		period.UntilMS += (24 * time.Hour).Milliseconds()
+	}
 	if period.EndsBefore(period.SinceMS) {
 		return period, fmt.Errorf(
 			"%suntil: expected a time after %ssince, which is %s UTC, found %q, which is %s UTC",
@@ -107,6 +110,9 @@ func moment(text string, now time.Time) (ms int64, ok bool) {
 	}
 	return ms, ok && strings.ContainsAny(text, ":mM") // A bare 12 could be an age without its unit.
 }
+
+// clockTime matches a time of day without a date.
+var clockTime = regexp.MustCompile(`(?i)^\s*\d\d?(:| ?[ap]m)`)
 
 // ageInWords matches an age such as "2 days" or 1w. The first letter of its unit is that of package span.
 var ageInWords = regexp.MustCompile(`^([0-9.]+) ?(w|(?:week|day|hour|min|minute|second)s?)$`)
