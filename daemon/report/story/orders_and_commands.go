@@ -150,7 +150,7 @@ func control(c *core.Command) Entry {
 		typed = "reduce, so that the agent keeps " + explain.ShareHeld(c.KeepShare)
 	}
 	e := Entry{Kind: Command, Code: string(c.Control), Message: "You ran " + typed + "."}
-	e.Detail = cmp.Or(strings.TrimPrefix(c.Halt, controlcmd.NoReason), c.Incidents)
+	e.Detail = strings.TrimPrefix(c.Halt, controlcmd.NoReason)
 	return e
 }
 
