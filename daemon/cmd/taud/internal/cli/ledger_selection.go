@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -85,7 +86,14 @@ func (a *AgentFlags) OnLedger(c *cobra.Command, n, at int) *cobra.Command {
 			if info, err := os.Stat(args[at]); err == nil && !info.IsDir() {
 				return fmt.Errorf("%s is not a ledger: expected a ledger's folder, found a file", args[at])
 			}
-			return run(c, args)
+			if at > 0 { // a destination
+				return run(c, args)
+			}
+			dir, err := ledgerWithin(args[0])
+			if err != nil {
+				return err
+			}
+			return run(c, append([]string{dir}, args[1:]...))
 		}
 		runFor := func(of *state.Agent) error {
 			fmt.Fprintf(c.ErrOrStderr(), "%s:\n", of.Identity)
@@ -109,6 +117,40 @@ func (a *AgentFlags) OnLedger(c *cobra.Command, n, at int) *cobra.Command {
 		return runFor(named)
 	}
 	return c
+}
+
+// ledgerWithin returns the only ledger in a data folder or in an agent's folder. It returns any other
+// folder as it is, so that the command reads it as a ledger.
+func ledgerWithin(dir string) (string, error) {
+	if LedgerAt(dir) != "" {
+		return LedgerAt(dir), nil
+	}
+	agents, _ := state.Within(dir) // The command reports a folder that can't be read.
+	var found []string
+	for _, a := range agents {
+		if LedgerAt(a.LedgerDir) != "" {
+			found = append(found, a.LedgerDir)
+		}
+	}
+	switch len(found) {
+	case 0:
+		return dir, nil
+	case 1:
+		return found[0], nil
+	}
+	return "", fmt.Errorf("%s: expected one ledger, found %s; name one of them", dir, strings.Join(found, " and "))
+}
+
+// LedgerAt returns the ledger that dir is, or that it has as an agent's state folder, or "".
+func LedgerAt(dir string) string {
+	for _, at := range []string{dir, filepath.Join(dir, "ledger")} {
+		// A damaged ledger may lack its key or its records, and must still be reported as a ledger.
+		segments, _ := fs.Glob(os.DirFS(at), "0000*.log*") // The pattern is valid.
+		if _, err := os.Stat(filepath.Join(at, "ledger.pub")); segments != nil || err == nil {
+			return at
+		}
+	}
+	return ""
 }
 
 // AddAll gives a command the flag --all. It has no variable: nobody should resume every agent
