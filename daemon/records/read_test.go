@@ -65,6 +65,13 @@ func TestReadBeginsWithTheBooksAndTheSettingsBeforeItsStart(t *testing.T) {
 			if want := (beginning{first, true, true}); got != want || early > 40 {
 				t.Errorf("%+v: want %+v after a few early records, got %+v after %d", start, want, got, early)
 			}
+			start.Bare = true
+			a.Must(records.Read(t.Context(), a.Dir, start, func(r *records.Record) error {
+				if r.Seq != first {
+					t.Errorf("%+v: want record %d first, got %d", start, first, r.Seq)
+				}
+				return records.Stop
+			}))
 		}
 	}
 }

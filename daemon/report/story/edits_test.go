@@ -21,6 +21,13 @@ func TestEditIsNamedByTheManifestsField(t *testing.T) {
 		"An edit changed rule a.":                           func(b *core.Boot) { b.Params.OwnerRules[0].Exit = true },
 		"An edit added rule b and removed rule a.":          func(b *core.Boot) { b.Params.OwnerRules[0].Name = "b" },
 
+		"An edit changed quarantine.release from Auto to Manual.": func(b *core.Boot) {
+			b.Params.ManualRelease = true
+		},
+		"An edit added price source a.": func(b *core.Boot) {
+			b.Oracle.Sources = []core.PriceSource{{Name: "a"}}
+		},
+
 		"An edit changed a setting that the ledger does not record.": func(b *core.Boot) { b.Config = "other" },
 		"The daemon went from version 1 to 2.": func(b *core.Boot) {
 			b.Version = "2"
