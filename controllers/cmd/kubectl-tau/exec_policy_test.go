@@ -97,7 +97,7 @@ func TestExecPolicyAllowsThePluginAndNoWayToTheKeys(t *testing.T) {
 		"resolve eth 3f9c --not-executed", "resolve eth 3f9c --quantity 1 --price 2 --fee 0.1 --base-fee 0.1 --json",
 		"ledger show eth --kind boot,tick --from 1 --limit 2 --from-tick 3 --to-tick 4",
 		"ledger show eth --since 24h --until 1h --follow --json",
-		"history eth --since 12h --until today --full", "report eth --since 2026-01-02", "report eth -o yaml",
+		"history eth --since 2d --until today --full", "report eth --since 2026-01-02", "report eth -o yaml",
 		"trades eth --since 7d --until 15:04",
 		"ledger prove eth 42", "ledger verify eth", "ledger backup eth copy", "support-bundle eth",
 	} {
