@@ -18,6 +18,9 @@ import (
 // printed is how many candidates Print shows. WriteCSV and JSON have all.
 const printed = 10
 
+// shown returns the candidates that Print shows.
+func (f *SearchResult) shown() []Tried { return f.Tried[:min(printed, len(f.Tried))] }
+
 // Print writes a human-readable table.
 func (f *SearchResult) Print(w io.Writer) error {
 	var b strings.Builder
@@ -38,7 +41,7 @@ func (f *SearchResult) Print(w io.Writer) error {
 	}
 	cells(append(header, "holding one buy", "trades", "won", "in sample "+string(f.Rank))...)
 	fmt.Fprintln(t)
-	for i, c := range f.Tried[:min(printed, len(f.Tried))] {
+	for i, c := range f.shown() {
 		out := &c.OutOfSample
 		row := slices.Concat([]string{strconv.Itoa(i + 1)}, c.Values, []string{f.Rank.text(out) + endedMark(out)})
 		for _, k := range others {
@@ -61,6 +64,7 @@ func (f *SearchResult) Print(w io.Writer) error {
 	if slices.ContainsFunc(f.Tried, func(t Tried) bool { return t.OutOfSample.Ended+t.InSample.Ended > 0 }) {
 		b.WriteString("* a limit ended a run early; after the drawdown limit, --release-after continues\n")
 	}
+	f.printProbeWarnings(&b)
 	fmt.Fprintf(&b, "\nin sample      %s\n", f.InSample)
 	for _, c := range f.Chosen {
 		fmt.Fprintf(&b, "out of sample  %s: the best so far (%s) made %s\n",
@@ -89,6 +93,25 @@ func (f *SearchResult) Print(w io.Writer) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// printProbeWarnings names the rows whose probes gave a warning, and quotes the best row's.
+func (f *SearchResult) printProbeWarnings(b *strings.Builder) {
+	var rows []string
+	for i := range f.shown() {
+		warning := f.Tried[i].ProbeWarning
+		if warning == "" {
+			continue
+		}
+		if rows == nil {
+			fmt.Fprintf(b, "the probes of row %d warn: %s\n", i+1, warning)
+		}
+		rows = append(rows, strconv.Itoa(i+1))
+	}
+	if len(rows) > 1 {
+		fmt.Fprintf(b, "rows with a warning from their probes: %s; --csv and --json have each warning\n",
+			strings.Join(rows, ", "))
+	}
 }
 
 // headline returns the walk-forward result in two sentences.
@@ -147,7 +170,7 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 		header = append(header, "out_of_sample_blocked_buys_"+name, "out_of_sample_sales_"+name,
 			"in_sample_blocked_buys_"+name, "in_sample_sales_"+name)
 	}
-	_ = c.Write(header) // Flush keeps the error
+	_ = c.Write(append(header, "probed", "probe_warning")) // Flush keeps the error
 	for _, t := range f.Tried {
 		row := slices.Clone(t.Values)
 		for _, r := range []*Result{&t.OutOfSample, &t.InSample} {
@@ -162,7 +185,11 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 		for _, name := range rules {
 			row = slices.Concat(row, t.OutOfSample.ruleFields(name), t.InSample.ruleFields(name))
 		}
-		_ = c.Write(row)
+		probed := ""
+		if t.Probed != nil {
+			probed = strconv.FormatBool(*t.Probed)
+		}
+		_ = c.Write(append(row, probed, t.ProbeWarning))
 	}
 	c.Flush()
 	return c.Error()

@@ -1,6 +1,7 @@
 package strategy_test
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -199,5 +200,66 @@ for line in sys.stdin: print('{"wants": WANTS}')
 		if got := strings.Count(stderr.String(), "started"); got != 2 {
 			t.Errorf("%s: want 2 processes, got %d", wants, got)
 		}
+	}
+}
+
+func TestUnprobedSignalsPassForProbedOnlyAfterTheirProbes(t *testing.T) {
+	t.Parallel()
+	const script = `
+import taud
+def wants(candles, shift):
+    c = candles["close"]
+    return ["long" if 0 <= i + shift < len(c) and c[i + shift] > x else "flat" for i, x in enumerate(c)]
+taud.run(wants, window=5)
+`
+	b, _ := batch(t, 100)
+	b.SendOnce = true
+	base := program(t, script, long).Program
+	cases := []struct {
+		shift, refusal, warning string
+	}{
+		{shift: "-1"},
+		{shift: "1", refusal: "look-ahead bias"},
+		{shift: "-10", warning: "only its window of 5 candles"},
+	}
+	for _, c := range cases {
+		p := withArgs(base, c.shift)
+		if got := b.Probed(p); got != nil {
+			t.Errorf("shift %s: want no result before the signals, got %+v", c.shift, got)
+		}
+		if _, err := b.Unprobed(t.Context(), p); err != nil {
+			t.Fatal(err)
+		}
+		if got := b.Probed(p); got == nil || got.Passed {
+			t.Errorf("shift %s: want unprobed signals, got %+v", c.shift, got)
+		}
+	}
+	for _, c := range cases {
+		p := withArgs(base, c.shift)
+		_, err := b.Signals(t.Context(), p)
+		if !strings.Contains(fmt.Sprint(err), cmp.Or(c.refusal, "<nil>")) {
+			t.Errorf("shift %s: want the refusal %q, got %v", c.shift, c.refusal, err)
+		}
+		got := b.Probed(p)
+		if got.Passed != (c.refusal == "") {
+			t.Errorf("shift %s: got %+v after the error %v", c.shift, got, err)
+		}
+		if !strings.Contains(got.Warning, c.warning) || (got.Warning == "") != (c.warning == "") {
+			t.Errorf("shift %s: want the warning %q, got %q", c.shift, c.warning, got.Warning)
+		}
+	}
+}
+
+func TestUnprobedProbesAProgramWithReviews(t *testing.T) {
+	t.Parallel()
+	b, _ := batch(t, 20)
+	p := program(t, "import taud\ntaud.run(lambda c: ['keep'] * len(c['time']), 5, lambda *_: None)", long).Program
+	signals, err := b.Unprobed(t.Context(), p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer signals.Close()
+	if got := b.Probed(p); got == nil || !got.Passed {
+		t.Errorf("want probed signals, got %+v", got)
 	}
 }

@@ -2,6 +2,7 @@ package strategy
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"math"
 	"slices"
@@ -13,6 +14,81 @@ import (
 
 // probes is how many rows are probed of each kind: those where the signal changes, and all others.
 const probes = 32
+
+// ProbeResult is what the probes for look-ahead bias have found out about a program's signals.
+type ProbeResult struct {
+	// Passed is true if the signals were probed, and no look-ahead bias was found.
+	Passed bool
+	// Warning is a reason why the signals or reviews can differ in live trading, or "".
+	Warning string
+}
+
+// probe probes the signals s of p in the process that start returns, unless the ProbeCache has them.
+func (b *Batch) probe(ctx context.Context, p *Program, s *Signals, start func() (*worker, error)) error {
+	warning, err := b.Probes.once(s.digest(), "signals", func() (warning string, _ error) {
+		w, err := start()
+		if err != nil {
+			return "", err
+		}
+		err = w.isolate(ctx, func() (err error) {
+			warning, err = w.check(ctx, s)
+			return err
+		})
+		return warning, err
+	})
+	if err == nil {
+		b.passed(p, s.key, warning)
+	}
+	return err
+}
+
+// passed records that a probe of the program with that key has passed, and reports its warning.
+func (b *Batch) passed(p *Program, key, warning string) {
+	if warning != "" {
+		b.Warn(strings.Join(p.Command, " ") + ": " + warning)
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	// Runs are concurrent, so the warning that is kept must not depend on which came first.
+	if known := b.probed[key].Warning; warning == "" || known != "" && known < warning {
+		warning = known
+	}
+	b.probed[key] = ProbeResult{Passed: true, Warning: warning}
+}
+
+// check probes the signals that w computed.
+func (w *worker) check(ctx context.Context, s *Signals) (warning string, _ error) {
+	differ, probed, err := s.probe(func(part recording) (conditional, error) {
+		got, err := w.sendColumns(ctx, part)
+		if err != nil {
+			return conditional{}, part.failure(err)
+		}
+		return parseSignal(got.Wants[len(got.Wants)-1])
+	})
+	if err == nil && differ == 0 {
+		return "", nil
+	}
+	if err := cmp.Or(w.checkRepeatable(ctx, s), err); err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("%d of %d probed signals %s", differ, probed, s.shortWindow()), nil
+}
+
+// checkRepeatable recomputes the signals and returns an error if they differ from s. The probes
+// would mistake such nondeterminism for look-ahead bias or a short window. It returns nil if the
+// program fails.
+func (w *worker) checkRepeatable(ctx context.Context, s *Signals) error {
+	got, _ := w.sendColumns(ctx, s.recording)
+	again, err := newSignals(s.recording, &got, s.window)
+	for row := 0; err == nil && row < len(again.rows); row++ {
+		if p := again.at(row); !sameTarget(p, s.at(row)) {
+			return fmt.Errorf("the strategy keeps state between calls, or is random: on the same candles, its signal "+
+				"for %s was %s, and then %s; compute it from the candles alone, or test with --candle-by-candle",
+				openTime(&s.candles[row]), target(s.at(row)), target(p))
+		}
+	}
+	return nil
+}
 
 // probe asks for some signals again, with only the window that the strategy has live. last returns
 // the signal of the last candle of a part of the recording.

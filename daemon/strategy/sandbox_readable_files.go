@@ -87,6 +87,18 @@ func (p *Program) readable() *readable {
 	return r
 }
 
+// Files returns the program, and those of its arguments that name a file or folder. Of the command
+// line, only these words decide what the sandbox may read.
+func (p *Program) Files() []string {
+	files := p.Command[:1:1]
+	for _, arg := range p.Command[1:] {
+		if _, err := os.Lstat(p.inDir(arg)); err == nil {
+			files = append(files, arg)
+		}
+	}
+	return files
+}
+
 // locate returns the file or folder that a name in the program's command, variables or modules
 // gives access to. It is the one rule for all of them: no part of the path may be a link, and a
 // relative path must stay in the program's folder.

@@ -90,3 +90,47 @@ func TestBacktestReadsSeveralFiles(t *testing.T) {
 		t.Errorf("expected one series of 4 candles, found exit %d, %s%s", code, stdout, stderr)
 	}
 }
+
+func TestSearchSaysWhichSettingsWereProbedLong(t *testing.T) {
+	tier.Long(t)
+	// The strategy buys if the close of another candle is higher. So it looks ahead if shift is positive.
+	const script = `
+import taud
+def wants(candles, shift):
+    c = candles["close"]
+    return ["long" if 0 <= i + shift < len(c) and c[i + shift] > x else "flat" for i, x in enumerate(c)]
+taud.run(wants, window=30)
+`
+	dir := folder(t, "economics: {slippageBpsLimit: 300}", "risk: {maxDrawdownBps: 10000}",
+		configtest.Program(tier.Program(t, "python3"), "shift.py", "-1"), "strategy: {history: 30}")
+	put(t, dir, "shift.py", script)
+	search := []string{"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", "sp500-daily",
+		"--to", "2001-01-01", "--csv", "--set"}
+	const shifts = "strategy.program.command[2]="
+	for name, c := range map[string]struct {
+		args  []string
+		first string // the column probed of the first ten rows
+		other string // a value that a later row has
+	}{
+		"arguments":        {args: []string{shifts + "-20..-1/1"}, first: "true", other: "false"},
+		"shared signals":   {args: []string{"risk.stopLossBps=100..1200/100"}, first: "true", other: "true"},
+		"candle by candle": {args: []string{"risk.stopLossBps=100..1100/100", "--candle-by-candle"}},
+	} {
+		code, stdout, stderr := runCLI(t, slices.Concat(search, c.args)...)
+		rows, err := csv.NewReader(strings.NewReader(stdout)).ReadAll()
+		if code != 0 || err != nil {
+			t.Fatalf("%s: found %d, %s%s, %v", name, code, stdout, stderr, err)
+		}
+		var probed []string
+		for _, row := range rows[1:] {
+			probed = append(probed, row[slices.Index(rows[0], "probed")])
+		}
+		if !slices.Equal(probed[:10], slices.Repeat([]string{c.first}, 10)) || !slices.Contains(probed[10:], c.other) {
+			t.Errorf("%s: want %q ten times, and later %q, got %q", name, c.first, c.other, probed)
+		}
+	}
+	code, _, stderr := runCLI(t, append(search, shifts+"-20..1/1")...)
+	if want := shifts + "1: the strategy has look-ahead bias"; code == 0 || !strings.Contains(stderr, want) {
+		t.Errorf("want the error %q, got %d, %s", want, code, stderr)
+	}
+}
