@@ -34,7 +34,7 @@ var given = map[string]string{
 	"docs/trading/exchanges.md":         "taud init --mcp --markets BTC/USDT,ETH/USDT ai\ncd ai",
 	"docs/trading/uniswap.md":           "touch my_strategy.py",
 	"docs/reference/troubleshooting.md": "taud init agent\ncd agent\ntaud run",
-	"docs/trading/backtest.md":          crossover,
+	"docs/strategies/backtest.md":       crossover,
 	"docs/reference/data.md":            crossover,
 	"docs/reference/search.md":          crossover,
 	"docs/reference/python.md":          crossover,

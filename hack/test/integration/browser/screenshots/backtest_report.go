@@ -11,13 +11,13 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/integration/browser"
 )
 
-// example is the page whose agent docs/trading/backtest.md tests. The path is relative to this module.
+// example is the page whose agent docs/strategies/backtest.md tests. The path is relative to this module.
 const example = "../../../docs/trading/python.md"
 
 // writtenFile matches the name and the text of a file that a page tells its reader to write.
 var writtenFile = regexp.MustCompile("(?ms)^```\\w+ title=\"([\\w.]+)\"\\n(.*?)^```$")
 
-// takeReport takes the picture of docs/trading/backtest.md: the top of the example's report.
+// takeReport takes the picture of docs/strategies/backtest.md: the top of the example's report.
 func takeReport(ctx context.Context, b *browser.Browser, taud, work, out string) error {
 	text, err := os.ReadFile(example)
 	if err != nil {
