@@ -41,18 +41,19 @@ type plan struct {
 
 func newPlan(path string, m config.Machine) *plan {
 	p := &plan{}
-	invalid := p.read(path, m)
+	manifests := new(manifest.Cache)
+	invalid := p.read(manifests, path, m)
 	p.missing = invalid
-	located, _, _ := manifest.Locate(path, m) // An invalid file has a data folder too.
-	m.Dir = located.Dir                       // The paths of a kept manifest start at the original's folder.
-	known, _ := state.List(located.DataDir)   // An agent whose folder can't be read can't be run either.
+	located, _, _ := manifests.Locate(path, m) // An invalid file has a data folder too.
+	m.Dir = located.Dir                        // The paths of a kept manifest start at the original's folder.
+	known, _ := state.List(located.DataDir)    // An agent whose folder can't be read can't be run either.
 	for _, a := range known {
 		if !a.StartedFrom(path) {
-			p.noteOrphan(a, m)
+			p.noteOrphan(manifests, a, m)
 			continue
 		}
 		at := slices.IndexFunc(p.members, func(each *agent.Member) bool { return each.Config.Identity() == a.Identity })
-		reduceOnly, unreadable := readKept(a, m)
+		reduceOnly, unreadable := readKept(manifests, a, m)
 		switch {
 		case at >= 0 && unreadable == nil:
 			reduceOnly.Fault = brokenByEdit(reduceOnly.Config, p.members[at].Config)
@@ -71,7 +72,7 @@ func newPlan(path string, m config.Machine) *plan {
 			p.addReduceOnly(reduceOnly)
 		}
 	}
-	p.holdMistypedLimits(m)
+	p.holdMistypedLimits(manifests, m)
 	p.holdSuspended()
 	p.introduce()
 	return p
@@ -91,11 +92,11 @@ func (p *plan) holdSuspended() {
 }
 
 // noteOrphan remembers an agent of another file, if it holds a position and that file is gone.
-func (p *plan) noteOrphan(a *state.Agent, m config.Machine) {
+func (p *plan) noteOrphan(manifests *manifest.Cache, a *state.Agent, m config.Machine) {
 	if !a.LostManifest() || a.Running() || a.Holding() == "" {
 		return
 	}
-	if kept, err := readKept(a, m); err == nil { // Otherwise its receivers are unknown.
+	if kept, err := readKept(manifests, a, m); err == nil { // Otherwise its receivers are unknown.
 		p.orphans = append(p.orphans, kept.Config)
 	}
 }
@@ -129,8 +130,8 @@ func (p *plan) leaveOut(format string, args ...any) {
 }
 
 // read adds the agents of a file, or returns why it is invalid.
-func (p *plan) read(path string, m config.Machine) error {
-	file, err := manifest.ReadPortfolio(path, m)
+func (p *plan) read(manifests *manifest.Cache, path string, m config.Machine) error {
+	file, err := manifests.Select(path, m, "")
 	if err != nil {
 		return err
 	}
@@ -175,12 +176,8 @@ func hasOtherSources(kept, edited *config.Config) bool {
 }
 
 // readKept returns an agent with the manifest that it last ran with.
-func readKept(a *state.Agent, m config.Machine) (*agent.Member, error) {
-	file, err := manifest.ReadPortfolio(a.KeptManifest(), m)
-	if err != nil {
-		return nil, err
-	}
-	file, err = file.Select(a.Path())
+func readKept(manifests *manifest.Cache, a *state.Agent, m config.Machine) (*agent.Member, error) {
+	file, err := manifests.Select(a.KeptManifest(), m, a.Path())
 	if err != nil {
 		return nil, err
 	}

@@ -35,6 +35,8 @@ type Selector struct {
 	// Agent and All are the flags --agent and --all.
 	Agent string
 	All   bool
+	// Manifests has the files that the command has parsed so far.
+	Manifests manifest.Cache
 }
 
 // Locate returns the agent of a command that takes only one.
@@ -51,7 +53,7 @@ func (s *Selector) Locate() (*Agent, error) {
 
 // LocateAll returns the agents that the command names, in the order of their file.
 func (s *Selector) LocateAll() ([]*Agent, error) {
-	m, ids, invalid := manifest.Locate(s.File, s.Machine)
+	m, ids, invalid := s.Manifests.Locate(s.File, s.Machine)
 	if InPod() && invalid != nil {
 		ids = []agentspec.Identity{{Name: os.Getenv("POD_NAME"), Mode: "unknown mode"}}
 	}
@@ -109,7 +111,7 @@ func (s *Selector) LocateAll() ([]*Agent, error) {
 
 // validate returns why the file is invalid, or nil.
 func (s *Selector) validate() error {
-	file, err := manifest.ReadPortfolio(s.File, s.Machine)
+	file, err := s.Manifests.Select(s.File, s.Machine, "")
 	if err == nil {
 		_, err = file.ConfigsToRun()
 	}
@@ -139,7 +141,7 @@ func (s *Selector) selected(listed, all []*Agent) []*Agent {
 
 // removed reports whether a valid file lacks the agent, and the agent holds nothing.
 func (s *Selector) removed(agent *Agent, file string) bool {
-	_, ids, invalid := manifest.Locate(file, s.Machine)
+	_, ids, invalid := s.Manifests.Locate(file, s.Machine)
 	return invalid == nil && !slices.Contains(ids, agent.Identity) && agent.Holding() == ""
 }
 
@@ -148,10 +150,7 @@ func (s *Selector) Suspended(agent *Agent) bool {
 	if InPod() || agent.Running() {
 		return false
 	}
-	file, err := manifest.ReadPortfolio(cmp.Or(agent.Daemon.Manifest, s.File), s.Machine)
-	if err == nil {
-		file, err = file.Select(agent.Path())
-	}
+	file, err := s.Manifests.Select(cmp.Or(agent.Daemon.Manifest, s.File), s.Machine, agent.Path())
 	if err != nil {
 		return false
 	}
@@ -215,7 +214,7 @@ func (s *Selector) Agents() ([]*Agent, error) {
 
 // DataDir returns the folder with the state folders.
 func (s *Selector) DataDir() string {
-	m, _, _ := manifest.Locate(s.File, s.Machine) // any manifest has a data folder
+	m, _, _ := s.Manifests.Locate(s.File, s.Machine) // any manifest has a data folder
 	return m.DataDir
 }
 

@@ -1,8 +1,6 @@
 package state
 
 import (
-	"slices"
-
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
@@ -21,9 +19,12 @@ type Other struct {
 // portfolio's.
 func Others(root string, portfolio []*Agent) (others []Other) {
 	all, _ := List(root) // Unreadable folders belong to another user.
+	listed := map[string]bool{}
+	for _, a := range portfolio {
+		listed[Canonical(a.LedgerDir)] = true
+	}
 	for _, a := range all {
-		same := func(b *Agent) bool { return Canonical(a.LedgerDir) == Canonical(b.LedgerDir) }
-		if a.Mode != portfolio[0].Mode || slices.ContainsFunc(portfolio, same) || ledger.Provisional(a.LedgerDir) {
+		if a.Mode != portfolio[0].Mode || listed[Canonical(a.LedgerDir)] || ledger.Provisional(a.LedgerDir) {
 			continue
 		}
 		switch head, err := replay.Head(a.LedgerDir); {

@@ -30,6 +30,7 @@ type Stray struct {
 func Strays(root, except string, starting ...agentspec.Identity) (all []Stray) {
 	// Unreadable folders are ignored: they belong to another user, who must watch those agents.
 	agents, _ := List(root)
+	var manifests manifest.Cache
 	for _, a := range agents {
 		if a.Mode == agentspec.Paper {
 			continue
@@ -40,7 +41,7 @@ func Strays(root, except string, starting ...agentspec.Identity) (all []Stray) {
 		if held := a.Holding(); held != "" {
 			all = append(all, Stray{
 				blocks: a.Mode == agentspec.Live,
-				Text:   fmt.Sprintf("%s %s, and no daemon guards it; %s", a.Identity, held, a.strayAdvice()),
+				Text:   fmt.Sprintf("%s %s, and no daemon guards it; %s", a.Identity, held, a.strayAdvice(&manifests)),
 			})
 		}
 	}
@@ -49,8 +50,8 @@ func Strays(root, except string, starting ...agentspec.Identity) (all []Stray) {
 
 // strayAdvice returns how to guard a stopped agent's position again. It names the last manifest only
 // if that still leads to this state folder, because any other would run without this ledger.
-func (a *Agent) strayAdvice() string {
-	m, listed, err := manifest.Locate(a.Daemon.Manifest, config.Machine{})
+func (a *Agent) strayAdvice(manifests *manifest.Cache) string {
+	m, listed, err := manifests.Locate(a.Daemon.Manifest, config.Machine{})
 	isListed := err == nil && slices.Contains(listed, a.Identity)
 	if isListed && Canonical(Find(&m, a.Identity).Dir) == Canonical(a.Dir) {
 		return "start it again with taud run" + suggest.Join(suggest.Flag{Name: "--config", Value: a.Daemon.Manifest})

@@ -38,7 +38,8 @@ func reportCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "report LEDGER", Short: "Show the agent's returns and statistics, as a backtest does",
 		RunE: func(c *cobra.Command, args []string) error {
-			s, err := summaryOf(c.Context(), &a, args[0], period)
+			agents, _ := a.Agents() // the ledger may be any folder
+			s, err := summaryOf(c.Context(), &a, agents, args[0], period)
 			if err != nil {
 				return cli.AsCheckFailure(err)
 			}
@@ -65,19 +66,20 @@ func reportCommand() *cobra.Command {
 }
 
 // summaryOf returns the summary of a period of a ledger. A period without an end values an open position at
-// the current price, if that is known.
-func summaryOf(ctx context.Context, a *cli.AgentFlags, dir string, period records.Period) (*backtest.Summary, error) {
+// the current price, if that is known to one of the agents.
+func summaryOf(
+	ctx context.Context, a *cli.AgentFlags, agents []*state.Agent, dir string, period records.Period,
+) (*backtest.Summary, error) {
 	var price fixed.Value
 	if period.UntilMS == 0 {
-		price = currentPrice(ctx, a, dir)
+		price = currentPrice(ctx, a, agents, dir)
 	}
 	return backtest.FromPeriod(ctx, dir, period, price)
 }
 
 // currentPrice returns the price at which the status values the position of a ledger, or 0 if no
 // running daemon holds one.
-func currentPrice(ctx context.Context, a *cli.AgentFlags, ledgerDir string) (price fixed.Value) {
-	agents, _ := a.Agents() // the ledger may be any folder
+func currentPrice(ctx context.Context, a *cli.AgentFlags, agents []*state.Agent, ledgerDir string) (price fixed.Value) {
 	for _, each := range agents {
 		if each.LedgerDir != ledgerDir {
 			continue
@@ -112,7 +114,7 @@ func sumLedgers(
 		if err := cli.CheckLedger(each); err != nil {
 			return nil, err
 		}
-		s, err := summaryOf(ctx, a, each.LedgerDir, period)
+		s, err := summaryOf(ctx, a, agents, each.LedgerDir, period)
 		if errors.Is(err, backtest.ErrNoTicks) && len(agents)+len(others) > 1 {
 			notes = append(notes, each.Name+" has no tick in this period, and is left out")
 			continue

@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/mcp"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
@@ -128,5 +129,28 @@ func TestSuspendedAgentIsNotToldToStartWithTaudRun(t *testing.T) {
 	}
 	if _, err := linkTo(flags, *agents[1]); !strings.Contains(fmt.Sprint(err), suspendedNote) {
 		t.Errorf("want the model to be told %q, got %v", suspendedNote, err)
+	}
+}
+
+func TestStatusAndMCPParseTheManifestOnce(t *testing.T) {
+	t.Chdir(t.TempDir())
+	put(t, ".", "agent.yaml", fmt.Sprintf(pushedMarkets, "http://localhost"))
+	flags := &cli.AgentFlags{Selector: state.Selector{File: "agent.yaml"}}
+	var o mcp.Options
+	if err := findInbox(flags, &o); err != nil {
+		t.Fatal(err)
+	}
+	agents, err := flags.Agents()
+	if err != nil {
+		t.Fatal(err)
+	}
+	summarize(t.Context(), flags, agents)
+	for _, each := range agents {
+		if resourceOf(flags, each) == nil {
+			t.Errorf("%s has no resource", each.Name)
+		}
+	}
+	if got := flags.Manifests.Parses(); got != 1 {
+		t.Errorf("the manifest of %d agents was parsed %d times, want once", len(agents), got)
 	}
 }

@@ -30,7 +30,7 @@ func (e *Error) Error() string {
 		": ")
 }
 
-// Problems collects the errors of a configuration, so that the user sees all of them at once.
+// Problems collects the errors of a configuration, so that the user sees them at once.
 type Problems []*Error
 
 // Add records a problem of the field or flag at path.
@@ -51,7 +51,7 @@ type Origin struct {
 var fieldPath = regexp.MustCompile(`\w+(\.\w+)+`)
 
 // Err joins the problems in the order of their lines, or returns nil if there are none. An absent
-// field gets the line of its closest parent.
+// field gets the line of its closest parent. It ends after [MaxErrors] problems.
 func (p Problems) Err(o Origin) error {
 	for _, e := range p {
 		if strings.HasPrefix(e.Path, "--") {
@@ -69,12 +69,46 @@ func (p Problems) Err(o Origin) error {
 	slices.SortFunc(p, func(a, b *Error) int {
 		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Error(), b.Error()))
 	})
-	var all []error
-	for _, e := range slices.CompactFunc(p, func(a, b *Error) bool { return *a == *b }) {
-		all = append(all, e)
+	var all ErrorList
+	for _, e := range p {
+		all.Add(e)
 	}
-	return errors.Join(all...)
+	return all.Err()
 }
+
+// MaxErrors is the number of a configuration's errors that are reported. Further ones often have the
+// same cause, and would push the first ones off the screen.
+const MaxErrors = 20
+
+// ErrorList collects the first [MaxErrors] errors that differ in their text. The zero value is empty.
+type ErrorList struct {
+	errors []error
+	texts  []string
+}
+
+// Add adds an error, or each of those that it joins. It ignores nil.
+func (l *ErrorList) Add(err error) {
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		for _, part := range joined.Unwrap() {
+			l.Add(part)
+		}
+		return
+	}
+	if err == nil || l.Full() || slices.Contains(l.texts, err.Error()) {
+		return
+	}
+	l.texts = append(l.texts, err.Error())
+	if l.Full() {
+		err = &Error{Message: fmt.Sprintf("there are more than %d errors; correct these, and try again", MaxErrors)}
+	}
+	l.errors = append(l.errors, err)
+}
+
+// Full reports whether an error has been left out, so that a search for more is of no use.
+func (l *ErrorList) Full() bool { return len(l.texts) > MaxErrors }
+
+// Err joins the errors, or returns nil if there are none. If the list is full, a last error says so.
+func (l *ErrorList) Err() error { return errors.Join(l.errors...) }
 
 // showURL quotes a URL without the parts that may be a credential: user, password and query.
 func showURL(url string) string {

@@ -36,6 +36,9 @@ func (c *shapeCheck) resource(object map[string]any) {
 }
 
 func (c *shapeCheck) value(path string, value any, s *schema.Structural) {
+	if c.hasEnough() {
+		return
+	}
 	if problem := mismatch(path, value, s); problem != "" {
 		c.problems.Add(path, "%s", problem)
 		c.malformed = true
@@ -51,7 +54,11 @@ func (c *shapeCheck) value(path string, value any, s *schema.Structural) {
 			c.value(fmt.Sprintf("%s[%d]", path, i), item, s.Items)
 		}
 	case map[string]any:
-		for name, child := range value {
+		for _, name := range slices.Sorted(maps.Keys(value)) {
+			if c.hasEnough() {
+				return
+			}
+			child := value[name]
 			at := strings.TrimPrefix(path+"."+name, ".")
 			switch field := fieldOf(s, name); {
 			case field == nil && !s.XPreserveUnknownFields:
@@ -63,6 +70,9 @@ func (c *shapeCheck) value(path string, value any, s *schema.Structural) {
 		}
 	}
 }
+
+// hasEnough reports whether a further problem would not be shown. The search for a hint is slow.
+func (c *shapeCheck) hasEnough() bool { return c.malformed && len(*c.problems) > agentspec.MaxErrors }
 
 // fieldOf returns the schema of a field of an object, or nil if it has no such field.
 func fieldOf(object *schema.Structural, name string) *schema.Structural {

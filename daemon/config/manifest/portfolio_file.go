@@ -2,7 +2,6 @@ package manifest
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -31,13 +30,20 @@ func ReadPortfolio(path string, m config.Machine) (*Portfolio, error) {
 	if err != nil {
 		return nil, err
 	}
+	return parsePortfolio(path, text, m)
+}
+
+func isTOML(path string) bool { return filepath.Ext(path) == ".toml" }
+
+// parsePortfolio is ReadPortfolio for a text that has been read.
+func parsePortfolio(path string, text []byte, m config.Machine) (*Portfolio, error) {
 	dir, err := filepath.Abs(cmp.Or(m.Dir, filepath.Dir(path)))
 	if err != nil {
 		return nil, err
 	}
 	whole := &File{Machine: m, origin: agentspec.Origin{File: path, Lines: map[string]int{}}}
 	a := &Portfolio{Agents: []*File{whole}, Text: text}
-	if filepath.Ext(path) == ".toml" {
+	if isTOML(path) {
 		err = whole.parseTOML(text, dir)
 		a.Text = withoutUnusedTables(text)
 	} else {
@@ -120,8 +126,11 @@ func (p *Portfolio) join() error {
 		return nil
 	}
 	ids, err := each(p.Agents, (*File).identity)
+	var conflicts agentspec.ErrorList
+	conflicts.Add(err)
 	for i, id := range ids {
 		p.Agents[i].portfolio = ids
+		p.Agents[i].id = &ids[i]
 		var problems agentspec.Problems
 		if id.Market == "" {
 			problems.Add("spec.market", "is required in a file with several agents")
@@ -131,9 +140,9 @@ func (p *Portfolio) join() error {
 				problems = append(problems, conflict)
 			}
 		}
-		err = errors.Join(err, problems.Err(p.Agents[i].origin))
+		conflicts.Add(problems.Err(p.Agents[i].origin))
 	}
-	return err
+	return conflicts.Err()
 }
 
 // Identity returns the agent's name, mode and market. It is zero if they are invalid, which
@@ -146,15 +155,20 @@ func (f *File) Identity() agentspec.Identity {
 // identity ignores the rules, because an agent with an invalid rule must still be found and started
 // to guard its position.
 func (f *File) identity() (agentspec.Identity, error) {
+	if f.id != nil {
+		return *f.id, nil
+	}
+	own := *f // Config changes its receiver, which a Cache may share.
+	own.accepted = nil
 	td, err := f.withoutRules().Unvalidated()
 	if err != nil {
-		_, explained := f.Config() // Only the full validation says what to write instead.
+		_, explained := own.Config() // Only the full validation says what to write instead.
 		return agentspec.Identity{}, cmp.Or(explained, err)
 	}
 	id, ok := agentspec.ParseIdentity(agentspec.IdentityOf(td).Path())
 	knownMode := slices.Contains([]v1alpha1.Mode{"", v1alpha1.ModePaper, v1alpha1.ModeLive}, td.Spec.Mode)
 	if !ok || !knownMode {
-		_, err := f.Config()
+		_, err := own.Config()
 		return id, cmp.Or(err, fmt.Errorf("%s: metadata.name, spec.mode or spec.market is invalid", f.origin.File))
 	}
 	return id, nil
@@ -251,30 +265,19 @@ func (f *File) checkList(list *yamlv3.Node) error {
 	return problems.Err(f.origin)
 }
 
-// each returns the result of f for every input, or else all their problems, each of them once.
+// each returns the result of f for every input, or else their problems, as [agentspec.ErrorList] joins them.
 func each[In, Out any](inputs []In, f func(In) (Out, error)) (results []Out, _ error) {
-	var problems []error
+	var problems agentspec.ErrorList
 	for _, input := range inputs {
 		result, err := f(input)
 		results = append(results, result)
-		problems = addNew(problems, err)
+		problems.Add(err)
+		if problems.Full() {
+			break
+		}
 	}
-	if len(problems) > 0 {
-		return nil, errors.Join(problems...)
+	if err := problems.Err(); err != nil {
+		return nil, err
 	}
 	return results, nil
-}
-
-// addNew appends those of the errors joined in err that known lacks.
-func addNew(known []error, err error) []error {
-	if joined, ok := err.(interface{ Unwrap() []error }); ok {
-		for _, part := range joined.Unwrap() {
-			known = addNew(known, part)
-		}
-		return known
-	}
-	if err == nil || slices.ContainsFunc(known, func(e error) bool { return e.Error() == err.Error() }) {
-		return known
-	}
-	return append(known, err)
 }

@@ -69,7 +69,7 @@ func (f *checkFlags) run(c *cobra.Command) error {
 		}
 		f.secrets = secrets
 	}
-	whole, err := manifest.ReadPortfolio(f.File, f.Machine)
+	whole, err := f.Manifests.Select(f.File, f.Machine, "")
 	if err != nil {
 		return err
 	}

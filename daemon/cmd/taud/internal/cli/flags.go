@@ -121,11 +121,7 @@ func (a *AgentFlags) SpecPaths() (_ *config.Paths, err error) {
 
 // Portfolio reads the manifest's agents, or the one that --agent names.
 func (a *AgentFlags) Portfolio() (*manifest.Portfolio, error) {
-	all, err := manifest.ReadPortfolio(a.File, a.Machine)
-	if err != nil {
-		return nil, err
-	}
-	return all.Select(a.Agent)
+	return a.Manifests.Select(a.File, a.Machine, a.Agent)
 }
 
 // Load reads and validates the manifest, for a command that takes one agent.
