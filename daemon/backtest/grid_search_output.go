@@ -15,11 +15,11 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
-// printed is how many candidates Print shows. WriteCSV and JSON have all.
-const printed = 10
+// ShownRows is how many candidates Print shows. WriteCSV and JSON have all.
+const ShownRows = 10
 
 // shown returns the candidates that Print shows.
-func (f *SearchResult) shown() []Tried { return f.Tried[:min(printed, len(f.Tried))] }
+func (f *SearchResult) shown() []Tried { return f.Tried[:min(ShownRows, len(f.Tried))] }
 
 // Print writes a human-readable table.
 func (f *SearchResult) Print(w io.Writer) error {
@@ -58,7 +58,7 @@ func (f *SearchResult) Print(w io.Writer) error {
 	if err := t.Flush(); err != nil {
 		return err
 	}
-	if more := len(f.Tried) - printed; more > 0 {
+	if more := len(f.Tried) - ShownRows; more > 0 {
 		fmt.Fprintf(&b, "and %d more; use --csv or --json for all results\n", more)
 	}
 	if slices.ContainsFunc(f.Tried, func(t Tried) bool { return t.OutOfSample.Ended+t.InSample.Ended > 0 }) {

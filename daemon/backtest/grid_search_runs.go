@@ -25,12 +25,6 @@ func (s *Search) runAll(ctx context.Context, parts [][]part, results []Result) e
 		at, part := s.nthRun(n, s.width())
 		candidate := order[at]
 		c := &s.Candidates[candidate]
-		// The table will show every candidate. A probe at this point needs no further start of the program.
-		if part == 0 && len(s.Candidates) <= printed {
-			if err := s.probe(ctx, c); err != nil {
-				return err
-			}
-		}
 		results[candidate*(s.Folds+1)+part], err = w.run(ctx, s, c, parts[candidate][part])
 		if err != nil {
 			return fmt.Errorf("%s: %w", describe(s.Keys, c.Values), err)

@@ -263,3 +263,19 @@ func TestUnprobedProbesAProgramWithReviews(t *testing.T) {
 		t.Errorf("want probed signals, got %+v", got)
 	}
 }
+
+func TestProbeSingleUseProbesOnlyAProgramThatTakesNoArguments(t *testing.T) {
+	t.Parallel()
+	for parameters, want := range map[string]bool{"c": true, "c, n": false} {
+		b, _ := batch(t, 20)
+		b.ProbeSingleUse = true
+		script := "import taud\ntaud.run(lambda " + parameters + ": ['keep'] * len(c['time']), 5)"
+		p := withArgs(program(t, script, long).Program, "1")
+		if _, err := b.Unprobed(t.Context(), p); err != nil {
+			t.Fatal(err)
+		}
+		if got := b.Probed(p).Passed; got != want {
+			t.Errorf("a function of %s: want probed %v, got %v", parameters, want, got)
+		}
+	}
+}
