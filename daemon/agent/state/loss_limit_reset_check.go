@@ -24,7 +24,9 @@ func CheckBudget(c *config.Config) error {
 	}
 	var losses []string
 	// Unreadable folders are ignored: they belong to another user, who has other API keys.
-	agents, _ := List(c.Paths.DataRoot)
+	agents, _ := listOnly(c.Paths.DataRoot, func(id agentspec.Identity) bool {
+		return id.Mode == agentspec.Live && !slices.Contains(c.Portfolio, id)
+	})
 	for _, a := range agents {
 		if loss := a.lossWithKeyOf(c); loss != "" {
 			losses = append(losses, fmt.Sprintf("%s %s", a.Identity, loss))
@@ -38,13 +40,10 @@ func CheckBudget(c *config.Config) error {
 		"to add a budget to it, run once with --new-budget %s", refusal, strings.Join(losses, "\n"), own.Path())
 }
 
-// lossWithKeyOf describes the agent's loss if it is Live and may have the key of c, or returns "".
+// lossWithKeyOf describes a Live agent's loss if it may have the key of c, or returns "".
 // The day's loss is taken as of its last tick, because a loss expires only at a tick whose clock
 // was confirmed.
 func (a *Agent) lossWithKeyOf(c *config.Config) string {
-	if a.Mode != agentspec.Live || slices.Contains(c.Portfolio, a.Identity) {
-		return ""
-	}
 	head, err := replay.Head(a.LedgerDir)
 	if err != nil {
 		return fmt.Sprintf("has a ledger that can't be read (%v)", err)

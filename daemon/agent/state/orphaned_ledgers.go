@@ -29,13 +29,12 @@ type Stray struct {
 // is left out too, because it endangers nothing.
 func Strays(root, except string, starting ...agentspec.Identity) (all []Stray) {
 	// Unreadable folders are ignored: they belong to another user, who must watch those agents.
-	agents, _ := List(root)
+	agents, _ := listOnly(root, func(id agentspec.Identity) bool {
+		return id.Mode != agentspec.Paper && !slices.Contains(starting, id)
+	})
 	var manifests manifest.Cache
 	for _, a := range agents {
-		if a.Mode == agentspec.Paper {
-			continue
-		}
-		if Canonical(a.LedgerDir) == Canonical(except) || slices.Contains(starting, a.Identity) || a.Running() {
+		if Canonical(a.LedgerDir) == Canonical(except) || a.Running() {
 			continue
 		}
 		if held := a.Holding(); held != "" {

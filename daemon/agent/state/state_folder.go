@@ -121,9 +121,14 @@ func (a *Agent) LastDaemon() Daemon { return readRecord(a.Dir).Daemon }
 
 // List returns the agents that have a state folder in the data folder root, sorted by path. If it
 // can't read a folder, it returns the error with the other agents.
-func List(root string) (all []*Agent, err error) {
+func List(root string) ([]*Agent, error) {
+	return listOnly(root, func(agentspec.Identity) bool { return true })
+}
+
+// listOnly is List for the agents that are wanted. It does not read the records of the others.
+func listOnly(root string, wanted func(agentspec.Identity) bool) (all []*Agent, err error) {
 	// An agent that is configured by TOML keeps its state in the data folder itself.
-	if a := readRecord(root); a.Name != "" {
+	if a := readRecord(root); a.Name != "" && wanted(a.Identity) {
 		all = append(all, a)
 	}
 	names, err := folders(root)
@@ -131,7 +136,7 @@ func List(root string) (all []*Agent, err error) {
 		inner, unreadable := folders(filepath.Join(root, name))
 		err = errors.Join(err, unreadable)
 		for _, folder := range inner {
-			if id, ok := agentspec.ParseIdentity(name + "/" + folder); ok {
+			if id, ok := agentspec.ParseIdentity(name + "/" + folder); ok && wanted(id) {
 				all = append(all, Find(&config.Machine{DataDir: root}, id))
 			}
 		}
@@ -162,9 +167,13 @@ func folders(dir string) (names []string, err error) {
 		return nil, nil
 	}
 	for _, e := range entries {
-		info, err := os.Stat(filepath.Join(dir, e.Name()))
+		isDir := e.IsDir()
+		if e.Type() == fs.ModeSymlink {
+			info, err := os.Stat(filepath.Join(dir, e.Name()))
+			isDir = err == nil && info.IsDir()
+		}
 		// Skip lost+found, which only root can read.
-		if err == nil && info.IsDir() && e.Name() != "lost+found" {
+		if isDir && e.Name() != "lost+found" {
 			names = append(names, e.Name())
 		}
 	}
