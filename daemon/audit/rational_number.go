@@ -34,17 +34,30 @@ func (a number) rat() *big.Rat {
 	return a.r
 }
 
-func (a number) add(b number) number { return number{new(big.Rat).Add(a.rat(), b.rat())} }
+func (a number) add(b number) number {
+	if a.isZero() { // Every sum begins so, and reducing a fraction is slow.
+		return b
+	}
+	return number{new(big.Rat).Add(a.rat(), b.rat())}
+}
+
 func (a number) sub(b number) number { return number{new(big.Rat).Sub(a.rat(), b.rat())} }
 func (a number) mul(b number) number { return number{new(big.Rat).Mul(a.rat(), b.rat())} }
 func (a number) div(b number) number { return number{new(big.Rat).Quo(a.rat(), b.rat())} }
 func (a number) neg() number         { return zero.sub(a) }
 
-func (a number) compare(b number) int { return a.rat().Cmp(b.rat()) }
-func (a number) below(b number) bool  { return a.compare(b) < 0 }
-func (a number) above(b number) bool  { return a.compare(b) > 0 }
-func (a number) positive() bool       { return a.rat().Sign() > 0 }
-func (a number) isZero() bool         { return a.rat().Sign() == 0 }
+func (a number) compare(b number) int {
+	x, y := a.rat(), b.rat()
+	if x.IsInt() && y.IsInt() || !x.IsInt() && !y.IsInt() && x.Denom().Cmp(y.Denom()) == 0 {
+		return x.Num().Cmp(y.Num()) // Rat.Cmp would allocate two products.
+	}
+	return x.Cmp(y)
+}
+
+func (a number) below(b number) bool { return a.compare(b) < 0 }
+func (a number) above(b number) bool { return a.compare(b) > 0 }
+func (a number) positive() bool      { return a.rat().Sign() > 0 }
+func (a number) isZero() bool        { return a.rat().Sign() == 0 }
 
 func lower(a, b number) number {
 	if b.below(a) {

@@ -61,7 +61,7 @@ func decodeEvent(rec *records.Record, before *core.State) (e event, err error) {
 	case ledger.KindBoot:
 		e.boot = rec.Boot()
 	case ledger.KindTick:
-		e.tick, err = rec.Tick()
+		e.tick, err = rec.NextTick()
 	case ledger.KindStep:
 		e.step = &recordedStep{}
 		err = rec.Decode(e.step)

@@ -26,12 +26,15 @@ func (e *DivergedError) Error() string {
 // compare compares a record's body with what it should be. books is nil if the record should have
 // no books.
 func compare(rec *ledger.Record, body any, books *core.Books) error {
-	want, err := core.Encode(body)
+	want, err := core.Append(make([]byte, 0, len(rec.Line)), body)
 	if err == nil {
 		want, err = core.AppendBooks(want, books)
 	}
 	if err != nil {
 		return err
+	}
+	if members, found := bytes.CutPrefix(want, []byte("{")); found && bytes.Equal(members, rec.Members()) {
+		return nil // This saves the copy that Body makes.
 	}
 	return compareBytes(rec.Seq, "body", want, rec.Body())
 }

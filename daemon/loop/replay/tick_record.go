@@ -24,8 +24,19 @@ func DecodeTick(rec *ledger.Record) (*core.Tick, error) {
 	return &t, nil
 }
 
+// decodeTick is DecodeTick, which is several times faster with a TickDecoder. A fault of that decoder can't
+// make a record pass, because the tick is encoded again and compared with the record's bytes.
+func (r *Replayer) decodeTick(rec *ledger.Record) (*core.Tick, error) {
+	if r.ticks != nil {
+		if t := r.ticks.Decode(rec); t != nil {
+			return t, nil
+		}
+	}
+	return DecodeTick(rec)
+}
+
 func (r *Replayer) tick(rec *ledger.Record) error {
-	t, err := DecodeTick(rec)
+	t, err := r.decodeTick(rec)
 	if err != nil {
 		return err
 	}

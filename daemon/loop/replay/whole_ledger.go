@@ -9,6 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/records"
 )
 
 // Result summarizes a replay by Ledger. Every replayed record matches, byte for byte, the one
@@ -38,11 +39,11 @@ type Result struct {
 }
 
 // OtherVersions returns the number of records in Followed.
-func (r *Result) OtherVersions() (records uint64) {
+func (r *Result) OtherVersions() (count uint64) {
 	for _, f := range r.Followed {
-		records += f.Last - f.First + 1
+		count += f.Last - f.First + 1
 	}
-	return records
+	return count
 }
 
 // Range is a run of records with one logic version. First and Last are sequence numbers.
@@ -117,6 +118,7 @@ type pass struct {
 	dir      string
 	edit     *edit
 	tau      *tauCheck
+	ticks    records.TickDecoder
 	replayer Replayer
 	auditor  audit.Auditor
 	started  bool // started is set once the replayer has a state to continue from.
@@ -149,6 +151,7 @@ func (a *pass) replayFrom(from uint64, read func(int)) error {
 func (a *pass) apply(rec *ledger.Record) error {
 	a.replayer.edit = a.edit
 	a.replayer.tau = a.tau
+	a.replayer.ticks = &a.ticks
 	closing := bootInvariantsOf(&a.replayer.State)
 	if err := a.replayer.Apply(rec); err != nil {
 		return err

@@ -22,8 +22,16 @@ import (
 // Clean escapes the unprintable characters of text, except newlines and tabs. It replaces invalid
 // UTF-8 with U+FFFD.
 func Clean(text string) string {
+	plain := 0
+	for plain < len(text) && (text[plain] >= ' ' && text[plain] <= '~' || text[plain] == '\n') {
+		plain++
+	}
+	if plain == len(text) { // Most output is ASCII, and needs no copy.
+		return text
+	}
 	var b strings.Builder
-	for _, r := range text {
+	b.WriteString(text[:plain])
+	for _, r := range text[plain:] {
 		if r == '\n' || r == '\t' || unicode.IsGraphic(r) {
 			b.WriteRune(r)
 			continue
@@ -60,10 +68,9 @@ func (w *Writer) Write(p []byte) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	text := append(w.partial, p...)
-	end := 0
+	end := max(len(text)-(utf8.UTFMax-1), 0) // Only the last character can be incomplete.
 	for utf8.FullRune(text[end:]) {
-		_, size := utf8.DecodeRune(text[end:])
-		end += size
+		end++
 	}
 	w.partial = text[end:]
 	complete := string(text[:end])
