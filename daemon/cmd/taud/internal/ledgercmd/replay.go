@@ -4,11 +4,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"runtime/debug"
 	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
@@ -22,6 +24,9 @@ import (
 )
 
 const replayedTheSame = "every decision came out exactly as recorded"
+
+// replayGCPercent lets the heap grow further between collections, because a replay keeps only a few MiB.
+const replayGCPercent = 300
 
 // ReplayCommand returns taud replay.
 func ReplayCommand() *cobra.Command {
@@ -39,6 +44,9 @@ func ReplayCommand() *cobra.Command {
 			edited := a.Machine.SpecsDir != "" || a.Machine.Kernel != ""
 			if err := checkTauFlags(c, &inTau, edited); err != nil {
 				return err
+			}
+			if !state.InPod() { // There, garbage must not take the daemon's memory.
+				defer debug.SetGCPercent(debug.SetGCPercent(replayGCPercent))
 			}
 			result := replayedTheSame
 			if hasUntriedRules(&a, args[0], edited) {
