@@ -76,7 +76,8 @@ func (d *Data) withWarmUp(c *config.Config) *Data {
 	return part
 }
 
-// warmUpTicks returns the number of ticks that fill the strategy's history, or the windows of the built-in signal.
+// warmUpTicks returns the number of ticks that fill the strategy's history, or the windows of the
+// built-in signal.
 func warmUpTicks(c *config.Config) int64 {
 	signal := &c.Params.Signal
 	return max((c.Strategy.History+1)*max(c.Strategy.Every, 1),

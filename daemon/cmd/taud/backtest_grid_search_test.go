@@ -103,7 +103,7 @@ taud.run(wants, window=30)
 `
 	dir := folder(t, "economics: {slippageBpsLimit: 300}", "risk: {maxDrawdownBps: 10000}",
 		configtest.Program(tier.Program(t, "python3"), "shift.py", "-1"),
-		"strategy: {history: 30, program: {env: [{name: UNUSED, value: '0'}]}}")
+		"strategy: {history: 30, program: {env: [{name: X, value: '0'}]}}")
 	put(t, dir, "shift.py", script)
 	search := []string{"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", "sp500-daily",
 		"--to", "2001-01-01", "--csv", "--set"}
@@ -114,7 +114,7 @@ taud.run(wants, window=30)
 		other string // a value that a later row has
 	}{
 		"arguments":        {args: []string{shifts + "-20..-1/1"}, first: "true", other: "false"},
-		"a few variables":  {args: []string{"strategy.program.env[UNUSED].value=1..12/1"}, first: "true", other: "true"},
+		"variables":        {args: []string{"strategy.program.env[X].value=1..12/1"}, first: "true", other: "true"},
 		"shared signals":   {args: []string{"risk.stopLossBps=100..1200/100"}, first: "true", other: "true"},
 		"candle by candle": {args: []string{"risk.stopLossBps=100..1100/100", "--candle-by-candle"}},
 	} {
