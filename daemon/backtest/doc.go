@@ -36,7 +36,8 @@
 // # Search
 //
 // [Search] runs many configurations, each over the in-sample part of a recording and over its
-// out-of-sample folds. Nothing is recorded. The results equal those of single runs.
+// out-of-sample folds. Nothing is recorded. The results equal those of single runs. A search probes
+// its first candidate, and those that it recommends, for look-ahead bias: see [Tried].
 //
 // # Guarantees
 //
