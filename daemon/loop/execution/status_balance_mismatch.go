@@ -47,6 +47,9 @@ func (e *Executor) contradictsStop(a *core.Account, stop *venue.OrderStatus) boo
 
 // checkEmpty returns the status of the open order, given the venue's.
 func (e *Executor) checkEmpty(ctx context.Context, status venue.OrderStatus) venue.OrderStatus {
+	if status.Result == core.Filled && !status.Estimated {
+		return status
+	}
 	return e.checkEmptySell(ctx, e.checkEmptyBuy(ctx, e.checkEstimatedBuy(ctx, status)))
 }
 
