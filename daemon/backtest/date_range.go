@@ -3,6 +3,7 @@ package backtest
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"sort"
 	"time"
@@ -115,6 +116,33 @@ func (p *period) tick(e *loop.TickEvent) bool {
 	case p.warm && !p.begun:
 		p.begun = true
 		p.firstMS = e.Obs.MS
+	}
+	return true
+}
+
+// alike returns how many ticks with the same signal, from the one at the Unix time ms on, can't begin the period,
+// and the time before which those ticks must lie.
+func (p *period) alike(ms int64) (ticks int, untilMS int64) {
+	switch {
+	case p.inLeadIn(ms):
+		return math.MaxInt, p.data.Rows[p.data.LeadIn].MS
+	case p.begun:
+		return math.MaxInt, math.MaxInt64
+	case p.warm:
+		return 0, math.MaxInt64
+	}
+	return int(p.history - p.requests), math.MaxInt64
+}
+
+// pass is tick for that many ticks that are alike, and have the signal of a tick that it has seen. The last of
+// them is at the Unix time ms.
+func (p *period) pass(ms int64, ticks int) bool {
+	p.requests += int64(ticks)
+	if p.inLeadIn(ms) {
+		return false
+	}
+	if !p.warm {
+		p.warmUpTicks += uint64(ticks)
 	}
 	return true
 }

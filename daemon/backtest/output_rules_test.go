@@ -110,7 +110,7 @@ func TestRulesAreCountedForTheBuiltInSignalInEveryKindOfRun(t *testing.T) {
 	}
 	for _, want := range []string{
 		"walk-forward  pause: blocked 4 buys", "row 1         pause: blocked 4 buys",
-		",warning,out_of_sample_blocked_buys_pause,out_of_sample_sales_pause,", ",4,0,2,0\n",
+		",warning,out_of_sample_blocked_buys_pause,out_of_sample_sales_pause,", ",4,0,2,0,",
 	} {
 		if !strings.Contains(text.String(), want) {
 			t.Errorf("want %q in\n%s", want, &text)

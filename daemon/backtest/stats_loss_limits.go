@@ -24,7 +24,8 @@ type BudgetUse struct {
 	DeniedByTotal int `json:"denied_by_total"`
 }
 
-func (u *BudgetUse) tick(d *core.Decision) {
+// tick counts n equal ticks. Only ticks without an order can be equal.
+func (u *BudgetUse) tick(d *core.Decision, n int) {
 	switch blocked := d.Facts.Decisive(d.Blocked); {
 	case d.Action != nil && d.Action.Side == core.Buy:
 		u.Buys++
@@ -33,9 +34,9 @@ func (u *BudgetUse) tick(d *core.Decision) {
 		}
 	case !d.Facts.WantsEntry():
 	case blocked == reason.MaxDailyLoss:
-		u.DeniedByDay++
+		u.DeniedByDay += n
 	case blocked == reason.MaxTotalLoss:
-		u.DeniedByTotal++
+		u.DeniedByTotal += n
 	}
 }
 

@@ -28,18 +28,22 @@ func (h *Hours) Closed(now time.Time) string {
 	if h.End(now).After(now) {
 		return ""
 	}
+	begin := h.Begin(now)
+	if begin.Sub(now) > 24*time.Hour {
+		return fmt.Sprintf("outside trading hours, which begin on %s at %s", begin.Weekday(), begin.Format("15:04"))
+	}
+	return "outside trading hours, which begin at " + begin.Format("15:04")
+}
+
+// Begin returns when the hours next begin after now, in their zone.
+func (h *Hours) Begin(now time.Time) time.Time {
 	now = now.In(h.Zone)
 	for day := 0; day <= 7; day++ {
-		begin, _ := h.on(now, day)
-		switch {
-		case !slices.Contains(h.Days, noon(now, day).Weekday()) || !now.Before(begin):
-		case begin.Sub(now) > 24*time.Hour:
-			return fmt.Sprintf("outside trading hours, which begin on %s at %s", begin.Weekday(), begin.Format("15:04"))
-		default:
-			return "outside trading hours, which begin at " + begin.Format("15:04")
+		if begin, _ := h.on(now, day); slices.Contains(h.Days, noon(now, day).Weekday()) && now.Before(begin) {
+			return begin
 		}
 	}
-	return "outside trading hours" // not reached: a week has each of the days
+	return now // not reached: a week has each of the days
 }
 
 // End returns when the hours that include now end, or now if it is outside the hours. Hours that last a

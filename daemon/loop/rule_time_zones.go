@@ -27,6 +27,9 @@ func loadZones(all []rules.Rule) (zones, error) {
 	return z, nil
 }
 
+// ZoneOffsets returns Observation.ZoneOffsets for a tick at the Unix time ms.
+func (l *Loop) ZoneOffsets(ms int64) []int16 { return l.zones.offsets(ms) }
+
 // offsets returns the UTC offset of each rule's time zone at the Unix time ms.
 func (z zones) offsets(ms int64) []int16 {
 	var minutes []int16

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
 	"os"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -47,11 +49,23 @@ def signal(draw):
         each["flat_above"] = draw.randint(0, 9)
     if each["want"] == "long" and draw.random() < 0.2:
         each["entry_only"] = True
+    if each["want"] == "keep" and "flat_above" not in each and draw.random() < 0.2:
+        each["hold"] = draw.choice([0.3, 0.6, 1])
+    if each["want"] == "long" and "size" not in each and draw.random() < 0.1:
+        each["amount"] = draw.choice([0.000001, 500])
+    if each["want"] == "long" and "stop" not in each and "target" not in each and draw.random() < 0.1:
+        each.update(below=draw.randint(97, 101), valid="6h")
+    if each["want"] != "flat" and "below" not in each and draw.random() < 0.02:
+        each["stop"] = 24  # At some prices, that gets a note.
     return each
 
 def wants(candles, seed, length):
+    if "ALWAYS" in os.environ:
+        return [os.environ["ALWAYS"]] * len(candles["time"])
     spans = [time // length for time in candles["time"]]
     signals = {span: signal(random.Random(seed * 1000003 + span)) for span in set(spans)}
+    if seed % 3 == 2:
+        return [dict(signals[span], why=str(time)) for span, time in zip(spans, candles["time"])]
     return [signals[span] for span in spans]
 
 def review(candles, i, signal, position):
@@ -90,13 +104,14 @@ type omitRig struct {
 // newOmitRig draws 400 candles around 100, with calm and wild stretches, jumps and gaps.
 func newOmitRig(t *testing.T, draw *rand.Rand) *omitRig {
 	t.Helper()
-	r := &omitRig{dir: t.TempDir(), spacing: pick(draw, 5*time.Minute, 15*time.Minute, time.Hour, 4*time.Hour)}
+	r := &omitRig{dir: t.TempDir()}
+	r.spacing = pick(draw, 5*time.Minute, 15*time.Minute, time.Hour, time.Hour, 4*time.Hour, 24*time.Hour)
 	if err := os.WriteFile(filepath.Join(r.dir, "random_signals.py"), []byte(randomSignals), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	var csv strings.Builder
 	csv.WriteString("time,open,high,low,close,volume\n")
-	at := time.Date(2026, 3, 1, 20, 0, 0, 0, time.UTC)
+	at := time.Date(2026, 3, 6, 20, 0, 0, 0, time.UTC) // New York changes its clocks two days later.
 	last := 100.0
 	step := 0.004
 	for range 400 {
@@ -177,11 +192,15 @@ func drawSettings(draw *rand.Rand, spacing time.Duration) string {
 	maybe(3, "quarantine", "clearTicks", 1, 20)
 	maybe(3, "quarantine", "failHoldTicks", 5)
 	maybe(4, "quarantine", "release", "Manual")
-	maybe(2, "risk", "cooldownTicks", 0, 1, 20)
+	if !maybe(2, "risk", "cooldownTicks", 0, 0, 1, 20) {
+		maybe(3, "risk", "cooldown", "0s", "7h")
+	}
 	maybe(3, "risk", "emergencySlippageBps", 150, 500)
 	maybe(3, "risk", "maxDrawdownBps", 300, 1000, 10000)
 	maybe(4, "risk", "maxPositionQuantity", "98", "200")
-	maybe(3, "risk", "maxPositionTicks", 6, 15, 40)
+	if !maybe(3, "risk", "maxPositionTicks", 6, 15, 40) {
+		maybe(5, "risk", "maxHoldingTime", (9 * spacing).String())
+	}
 	maybe(4, "risk", "maxTradesPerDay", 1, 3)
 	maybe(4, "risk", "stopCheckInterval", "0s", "1m")
 	maybe(3, "risk", "takeProfitBps", 150, 500)
@@ -195,12 +214,50 @@ func drawSettings(draw *rand.Rand, spacing time.Duration) string {
 	if maybe(2, "risk", "maxLossPerDay", "100", "300") {
 		maybe(1, "risk", "maxTotalLoss", "300", "500", "5000")
 	}
+	maybe(2, "risk", "rules", drawRules(draw, spacing))
+	maybe(3, "risk", "tradingHours",
+		map[string]any{"from": "09:30", "to": "16:00", "timeZone": "America/New_York"},
+		map[string]any{"from": "22:00", "to": "07:07"},
+		map[string]any{"from": "00:00", "to": "00:00", "days": []string{"Mon", "Tue", "Sat"}})
 	maybe(3, "strategy", "history", 20)
 	maybe(5, "strategy", "silentTicks", 2)
 	maybe(3, "venue", "paper", map[string]any{"slippageBps": 5}, map[string]any{"latency": "3s"},
 		map[string]any{"latency": (2 * spacing).String()})
 	text, _ := json.Marshal(spec)
+	if spec["risk"]["tradingHours"] != nil && draw.IntN(2) == 0 {
+		return `{"onStop": "Flatten", ` + string(text[1:])
+	}
 	return string(text)
+}
+
+// drawRules returns one or two rules. Together, the choices have every kind of fact.
+func drawRules(draw *rand.Rand, spacing time.Duration) (all []map[string]string) {
+	span := func(ticks float64) string { return fmt.Sprintf("%dm", int(ticks*spacing.Minutes())) }
+	pause := func() string { return span(pick(draw, 0.6, 3, 8.5, 25)) }
+	maybePause := func() string { return pick(draw, "", pause()) }
+	type rule struct{ when, pause, then string }
+	for i := range 1 + draw.IntN(2) {
+		r := pick(draw,
+			rule{"count(lost, " + span(30) + ") >= 2", maybePause(), ""},
+			rule{"sum(profit, today) < -20", maybePause(), ""},
+			rule{"sum(gain, " + span(12) + ") < -0.5%", maybePause(), ""},
+			rule{"fall(gain, " + span(40) + ") >= 1%", maybePause(), ""},
+			rule{"lost and count(lost, since(won)) >= 2", pause(), ""},
+			rule{"once(sold, since(new_day))", "", ""},
+			rule{"fall(price, " + span(10) + ") >= 1%", maybePause(), pick(draw, "", "Exit")},
+			rule{pick(draw, "gain < -0.5%", "gain > 0.5%", "held >= "+span(5.5)), maybePause(), "Exit"},
+			rule{pick(draw, "gain < -0.5%", "gain > 0.5%", "held >= "+span(5.5)), pause(), ""},
+			rule{"day_loss >= 0.2%", maybePause(), pick(draw, "", "Exit")},
+			rule{"between('13:10', '17:00')", pick(draw, "", "50m"), pick(draw, "", "Exit")},
+			rule{"between('01:00', '09:00', 'America/New_York')", "", pick(draw, "", "Exit")},
+			rule{pick(draw, "in_quarantine", "lost", "won", "stopped", "timed_out", "burned"), pause(), ""},
+			rule{"new_day", "2h", ""},
+		)
+		fields := map[string]string{"name": fmt.Sprint("rule-", i), "when": r.when, "for": r.pause, "then": r.then}
+		maps.DeleteFunc(fields, func(_, value string) bool { return value == "" })
+		all = append(all, fields)
+	}
+	return all
 }
 
 // programOptions returns the options for a program with these settings, with the kernel that taud picks.
@@ -245,6 +302,11 @@ func TestOmittedTicksChangeNoResult(t *testing.T) {
 				o.DailyCurve = draw.IntN(3) == 0
 				o.Chart = draw.IntN(2) == 0
 				o.InPortfolio = draw.IntN(2) == 0
+				if draw.IntN(2) == 0 { // Only then are several candles booked at once.
+					o.DailyCurve = true
+					o.Chart = false
+					o.InPortfolio = false
+				}
 				got, ran := r.run(t, o, seed)
 				o.Dir = t.TempDir()
 				want, all := r.run(t, o, seed)
@@ -272,19 +334,21 @@ func TestOmittedTicksChangeNoResultLong(t *testing.T) {
 func TestTicksAreOmittedOnlyForListedSettingsAndBundledSpecs(t *testing.T) {
 	t.Parallel()
 	r := newOmitRig(t, rand.New(rand.NewPCG(1, 1)))
-	const economics = `"economics": {"capital": "10000", "tradeQuantity": "1"}`
 	for name, c := range map[string]struct {
-		risk, comment string
-		want          bool
+		edit func(*backtest.Options)
+		want bool
 	}{
-		"listed":        {risk: `"stopLossBps": 5000`, want: true},
-		"trading hours": {risk: `"tradingHours": {"from": "00:00", "to": "23:59"}`},
-		"own rule":      {risk: `"rules": [{"name": "pause", "when": "lost", "for": "1h"}]`},
-		"own spec":      {comment: "# edited\n"},
+		"listed": {func(*backtest.Options) {}, true},
+		"not listed": {edit: func(o *backtest.Options) {
+			o.Config.Resource.Spec.Strategy.HTTP = &v1alpha1.HTTPStrategy{URL: "http://strategy.example"}
+		}},
+		"own spec": {edit: func(o *backtest.Options) {
+			o.Specs[0].Text += "# edited\n"
+			o.Specs[0].Digest = tau.Digest([]byte(o.Specs[0].Text))
+		}},
 	} {
-		o := programOptions(t, `{`+economics+`, "risk": {`+c.risk+`}}`)
-		o.Specs[0].Text += c.comment
-		o.Specs[0].Digest = tau.Digest([]byte(o.Specs[0].Text))
+		o := programOptions(t, `{"economics": {"capital": "10000", "tradeQuantity": "1"}}`)
+		c.edit(&o)
 		_, ran := r.run(t, o, 30)
 		o.Dir = t.TempDir()
 		if _, all := r.run(t, o, 30); (ran != all) != c.want {
@@ -296,7 +360,7 @@ func TestTicksAreOmittedOnlyForListedSettingsAndBundledSpecs(t *testing.T) {
 func TestOmittedTicksHideNoOverflow(t *testing.T) {
 	t.Parallel()
 	r := newOmitRig(t, rand.New(rand.NewPCG(1, 1)))
-	r.spacing = 100 * 365 * 24 * time.Hour // so the signal never changes
+	r.env = []string{"ALWAYS=flat"}
 	csv := "time,open,high,low,close,volume\n"
 	for i, price := range []int{9, 9, 9, 9, 9, 9, 9, 9, 11, 9, 9, 9} {
 		csv += fmt.Sprintf("%d,%d,%[2]d,%[2]d,%[2]d,1\n", 1772323200000+int64(i)*60_000, price)
@@ -304,26 +368,36 @@ func TestOmittedTicksHideNoOverflow(t *testing.T) {
 	r.data = read(t, csv)
 	r.batch.Candles = r.data.Candles
 	o := programOptions(t, `{"economics": {"capital": "10000", "tradeQuantity": "900000000"}}`)
-	const alwaysFlat = 1
-	if s, _ := r.run(t, o, alwaysFlat); len(s.Quarantines) != 1 || s.Quarantines[0].Reason != core.GuardError {
+	if s, _ := r.run(t, o, 0); len(s.Quarantines) != 1 || s.Quarantines[0].Reason != core.GuardError {
 		t.Errorf("expected a quarantine for the overflow, found %+v", s.Quarantines)
 	}
 }
 
-func TestTicksAreOmittedAtNewHighs(t *testing.T) {
+// TestOnlyTicksWithAnOrderRunOnceTheOthersAreKnown counts the ticks that run in 2,000 candles of a rise.
+func TestOnlyTicksWithAnOrderRunOnceTheOthersAreKnown(t *testing.T) {
 	t.Parallel()
 	r := newOmitRig(t, rand.New(rand.NewPCG(1, 1)))
-	r.spacing = 100 * 365 * 24 * time.Hour // so the signal never changes
-	csv := "time,open,high,low,close,volume\n"
-	for i := range 50 {
-		csv += fmt.Sprintf("%d,%d,%[2]d,%[2]d,%[2]d,1\n", 1772323200000+int64(i)*60_000, 1000+i)
+	r.env = []string{"ALWAYS=long"}
+	var csv strings.Builder
+	csv.WriteString("time,open,high,low,close,volume\n")
+	for i := range 2000 {
+		fmt.Fprintf(&csv, "%d,%d,%[2]d,%[2]d,%[2]d,1\n", 1772323200000+int64(i)*300_000, 10_000+i)
 	}
-	r.data = read(t, csv)
+	r.data = read(t, csv.String())
 	r.batch.Candles = r.data.Candles
-	o := programOptions(t, `{"economics": {"capital": "10000", "tradeQuantity": "1"},
-		"risk": {"trailingStopBps": 500, "exchangeStop": false}}`)
-	const alwaysLong = 15
-	if _, ran := r.run(t, o, alwaysLong); ran.held == 0 || ran.held > 10 {
-		t.Errorf("expected that 1 to 10 ticks run with a position, found %d", ran.held)
+	for name, risk := range map[string]string{
+		"new highs":       `"trailingStopBps": 500, "exchangeStop": false`,
+		"a resting stop":  `"stopLossBps": 500, "exchangeStop": true`,
+		"a trade limit":   `"maxPositionTicks": 6, "maxTradesPerDay": 1, "cooldownTicks": 3`,
+		"a rule's pause":  `"maxPositionTicks": 6, "rules": [{"name": "pause", "when": "sold", "for": "24h"}]`,
+		"a rule on price": `"rules": [{"name": "fall", "when": "fall(price, 1h) >= 5%"}]`,
+		"trading hours":   `"maxPositionTicks": 6, "cooldownTicks": 3, "tradingHours": {"from": "09:00", "to": "09:30"}`,
+		"a used-up limit": `"maxPositionTicks": 6, "stopLossBps": 20, "emergencySlippageBps": 60, ` +
+			`"maxLossPerDay": "5", "maxTotalLoss": "5"`,
+	} {
+		o := programOptions(t, `{"economics": {"capital": "20000", "tradeQuantity": "1"}, "risk": {`+risk+`}}`)
+		if s, ran := r.run(t, o, 0); s.Buys == 0 || ran.flat+ran.held > 100 {
+			t.Errorf("%s: expected a buy and at most 100 ticks, found %d buys and %+v", name, s.Buys, ran)
+		}
 	}
 }
