@@ -220,7 +220,8 @@ func (s *site) runOnce(ctx context.Context) error {
 }
 
 func search(ctx context.Context, s *site) (cost, error) {
-	return s.run(ctx, io.Discard, 0, fmt.Sprintf("backtest --data candles.csv --set risk.stopLossBps=101..%d/1", 100+s.size))
+	line := fmt.Sprintf("backtest --data candles.csv --set risk.stopLossBps=101..%d/1", 100+s.size)
+	return s.run(ctx, io.Discard, 0, line)
 }
 
 // buy is the arguments of propose for a market.
