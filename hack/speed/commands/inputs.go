@@ -145,7 +145,7 @@ func writeLedger(ctx context.Context, s *site) error {
 		return err
 	}
 	dir := filepath.Join(s.dir, "ledger")
-	sealing, _, err := ledger.Open(dir, ledger.Options{}) //nolint:contextcheck // It works only on local files.
+	sealing, _, err := ledger.Open(dir, ledger.Options{})
 	if err != nil {
 		return err
 	}
