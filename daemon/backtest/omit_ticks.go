@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 )
 
 // This file omits quiet ticks in a run that records nothing. It decides no trade. A tick is quiet if it is
@@ -21,6 +22,7 @@ import (
 // of the state leads to that mode. A later tick is omitted only if all of this holds:
 //
 //   - The specs are the bundled ones, and every setting is listed in omissible.
+//   - The venue has no news: no order is open, except for a stop that it has accepted and that still waits.
 //   - A quiet tick has run on the same occasion and in the same mode: see occasion and sameMode. Apart from its
 //     step, that tick has changed the state only as core.State.Elapse does.
 //   - No guard objects to the tick's price, or to the candle after it: see core.State.Endures. The profit guard's
@@ -40,6 +42,7 @@ type omitter struct {
 	signals repeater
 	params  *core.Params
 	loop    *loop.Loop
+	venue   *paper.Venue
 	period  *period
 	hours   hoursCache
 
@@ -56,14 +59,14 @@ type omitter struct {
 }
 
 // newOmitter returns nil if every tick of the run must run.
-func newOmitter(o *Options, c *config.Config, f feed, l *loop.Loop, measured *period) *omitter {
+func newOmitter(o *Options, c *config.Config, f feed, l *loop.Loop, v *paper.Venue, measured *period) *omitter {
 	candles, byCandle := f.(*candleFeed)
 	signals, known := o.Strategy.(repeater)
 	if o.Dir != "" || !byCandle || !candles.atOpen || !known || !allowsOmission(o) {
 		return nil
 	}
 	candles.omitter = &omitter{
-		feed: candles, signals: signals, params: &c.Params, loop: l, period: measured,
+		feed: candles, signals: signals, params: &c.Params, loop: l, venue: v, period: measured,
 		hours: hoursCache{hours: c.Hours, untilMS: math.MinInt64}, known: knownTicks{}, reach: 1,
 	}
 	return candles.omitter
@@ -88,7 +91,9 @@ func (o *omitter) learn(e *loop.TickEvent) {
 // error if a spec rejects its own snapshot.
 func (o *omitter) omit(ctx context.Context, s *core.State) error {
 	first := o.feed.closed
-	for more := o.loop.Quiet(); more; {
+	// The state counts a stop as working from when it is sent, but the venue may still reject it.
+	noNews := s.Open == nil || o.venue.AwaitsTrigger(s.Open.ID)
+	for more := noNews && o.loop.Quiet(); more; {
 		more = o.omitStretch(ctx, s)
 	}
 	o.last = nil
@@ -187,7 +192,7 @@ func (o *omitter) endures(
 	if !c.asked || c.leadIn || c.closed {
 		return true
 	}
-	account := o.loop.Executor.Venue.Account(ctx)
+	account := o.venue.Account(ctx)
 	var known bool
 	c.restriction, known = s.Restriction(o.params, &account, r)
 	return known

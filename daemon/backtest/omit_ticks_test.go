@@ -279,12 +279,14 @@ func programOptions(t *testing.T, settings string) backtest.Options {
 	return backtest.Options{Config: c, Specs: set}
 }
 
+// everything lets cmp compare unexported fields.
+var everything = cmp.Exporter(func(reflect.Type) bool { return true })
+
 // TestOmittedTicksChangeNoResult compares with runs that keep a ledger, and so omit nothing.
 func TestOmittedTicksChangeNoResult(t *testing.T) {
 	t.Parallel()
 	const perRecording = 10
 	cases := max(*omitCases, tier.Size(t, 30, 100))
-	everything := cmp.Exporter(func(reflect.Type) bool { return true })
 	var due, omitted requests
 	var trades int
 	for first := 0; first < cases; first += perRecording {
@@ -370,6 +372,42 @@ func TestOmittedTicksHideNoOverflow(t *testing.T) {
 	o := programOptions(t, `{"economics": {"capital": "10000", "tradeQuantity": "900000000"}}`)
 	if s, _ := r.run(t, o, 0); len(s.Quarantines) != 1 || s.Quarantines[0].Reason != core.GuardError {
 		t.Errorf("expected a quarantine for the overflow, found %+v", s.Quarantines)
+	}
+}
+
+// TestNoTickIsOmittedWhileTheVenueHasNewsOfAStop lets each candle in turn dip below the stop. In the candle of a
+// buy, the stop is still on its way then, and the venue rejects it. Only the next tick learns that.
+func TestNoTickIsOmittedWhileTheVenueHasNewsOfAStop(t *testing.T) {
+	t.Parallel()
+	r := newOmitRig(t, rand.New(rand.NewPCG(1, 1)))
+	r.env = []string{"ALWAYS=long"}
+	rejected := 0
+	for dip := 23; dip < 28; dip++ {
+		var csv strings.Builder
+		csv.WriteString("time,open,high,low,close,volume\n")
+		for i := range 40 {
+			low := 100
+			if i == dip {
+				low = 97
+			}
+			fmt.Fprintf(&csv, "%d,100,100,%d,100,1\n", 1772323200000+int64(i)*300_000, low)
+		}
+		r.data = read(t, csv.String())
+		r.batch.Candles = r.data.Candles // The signals are those of the first recording, which has the same times.
+		o := programOptions(t, `{"economics": {"capital": "10000", "tradeQuantity": "1"},
+			"risk": {"stopLossBps": 200, "exchangeStop": true, "stopCheckInterval": "0s", "maxPositionTicks": 6,
+				"cooldownTicks": 1},
+			"venue": {"paper": {"latency": "3s"}}}`)
+		got, _ := r.run(t, o, 0)
+		o.Dir = t.TempDir()
+		want, _ := r.run(t, o, 0)
+		if diff := cmp.Diff(want, got, everything); diff != "" {
+			t.Errorf("dip in candle %d (-with a ledger +without):\n%.3000s", dip, diff)
+		}
+		rejected += want.RejectedOrders
+	}
+	if rejected == 0 {
+		t.Error("expected a rejected stop, found none")
 	}
 }
 
