@@ -31,7 +31,7 @@ func (r *TauDaemonReconciler) observeAPIKey(ctx context.Context, o *plan.Observe
 	claims.mu.Lock()
 	defer claims.mu.Unlock()
 	o.APIKey.ID = id
-	stored := id == td.Status.APIKeyID && !o.Memory.Pruned
+	stored := id == td.Status.APIKeyID && o.Memory.Pruned == ""
 	if id == "" || stored && desired.Cleared(o.Lease) {
 		delete(claims.of, td.UID)
 		return nil

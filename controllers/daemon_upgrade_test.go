@@ -745,7 +745,7 @@ func TestEditThatHasArrivedTakesNoLaterVersionAlongLong(t *testing.T) {
 	w.expectReplaced("a new version", false)
 }
 
-func TestStatefulSetOfAnEarlierOperatorGetsItsRecordWithoutARestart(t *testing.T) {
+func TestStatefulSetThatLostItsRecordGetsItBackWithoutARestart(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.holding(liveOnKraken)

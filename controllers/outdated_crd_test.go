@@ -6,9 +6,12 @@ import (
 	"testing"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -57,6 +60,7 @@ func TestOutdatedCRDStallsTheAgentAndHoldsItsUpgrade(t *testing.T) {
 			w.pass()
 		}
 		w.expectStalled(plan.ReasonOutdatedCRD, "kubectl apply --server-side -k config/crd")
+		w.expectStalled(plan.ReasonOutdatedCRD, "so status.internal can't be stored")
 		w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonOutdatedCRD)
 		events := strings.Join(w.events(), "\n")
 		if strings.Count(events, "Warning OutdatedCRD") != 1 || strings.Count(events, "Bought") != 1 {
@@ -72,4 +76,26 @@ func TestOutdatedCRDStallsTheAgentAndHoldsItsUpgrade(t *testing.T) {
 	w.settle()
 	w.expectNo(v1alpha1.ConditionStalled)
 	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonUpdating)
+}
+
+func TestOnlyTheAPIServersOwnWordsNameAnUnknownField(t *testing.T) {
+	const words = `strict decoding error: unknown field "status.a[0].b", unknown field "status.c"`
+	invalid := func(value, detail string) error {
+		return apierrors.NewInvalid(schema.GroupKind{}, "", field.ErrorList{
+			field.Invalid(field.NewPath("patch"), value, detail),
+		})
+	}
+	for name, c := range map[string]struct {
+		err  error
+		want string
+	}{
+		"two unknown fields":      {invalid("{}", words), "status.a[0].b"},
+		"the words in a resource": {invalid(words, "too long"), ""},
+		"another kind of error":   {apierrors.NewBadRequest(words), ""},
+		"no error":                {nil, ""},
+	} {
+		if got := unknownField(c.err); got != c.want {
+			t.Errorf("%s: want %q, got %q", name, c.want, got)
+		}
+	}
 }

@@ -29,7 +29,7 @@ func (w *world) haltForPrices(pod *corev1.Pod, epoch int64) {
 	w.settle()
 }
 
-// An operator that first sees an agent of 0.5.0 after its edit takes the ledger for one of real prices.
+// Without a status, the operator takes the ledger for one of the prices that the spec has now.
 func TestPodThatFindsOtherPricesGetsAnotherLedger(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -58,24 +58,4 @@ func TestPodThatFindsOtherPricesGetsAnotherLedger(t *testing.T) {
 	w.endPod()
 	w.settle()
 	expect("with the earlier sources", "paper-ETH-USD", v1alpha1.PricesSimulated)
-}
-
-// Version 0.6.0 wrote the same status for recorded prices as for real ones.
-func TestAgentWithRecordedPricesKeepsItsLedgerAfterTheUpgrade(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.running(func(s *v1alpha1.TauDaemonSpec) {
-		s.Market = "ETH/USD"
-		s.Oracle.Sources = []v1alpha1.OracleSource{{Name: "a", Replay: &v1alpha1.ReplaySource{Series: "sp500-daily"}}}
-	})
-	td := w.resource()
-	td.Status.FirstPrices = v1alpha1.PricesReal
-	td.Status.Prices = v1alpha1.PricesReal
-	w.must(w.c.Status().Update(t.Context(), td))
-	w.upgradeOperator(nextImage)
-	w.settle()
-	folder := w.set().Spec.Template.Annotations[desired.AnnotationLedger]
-	if got := w.resource().Status.Prices; folder != "paper-ETH-USD" || got != v1alpha1.PricesSimulated {
-		t.Errorf("want simulated prices in paper-ETH-USD, got %s ones in %s", got, folder)
-	}
 }

@@ -36,9 +36,9 @@ func (r *TauDaemonReconciler) observeRolloutSlot(ctx context.Context, o *plan.Ob
 	case o.Frozen():
 		r.slots.release(key) // it cannot use a slot, and must not block others
 		return nil
-	case o.Memory.Pruned && o.NewVersion():
+	case o.Memory.Pruned != "" && o.NewVersion():
 		r.slots.release(key)
-		o.NoSlot = plan.OutdatedCRD
+		o.NoSlot = plan.OutdatedCRD(o.Memory.Pruned)
 		return nil
 	case o.Rollout().Phase != "" && o.Wanted != nil && o.Stop.Why == "":
 		return nil // it has a slot, and may get an even newer version that fixes it

@@ -1,7 +1,6 @@
 package desired
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -18,25 +17,10 @@ const AnnotationLedger = "taudaemon.io/ledger"
 func LedgerFolder(td *v1alpha1.TauDaemon) string {
 	id := agentspec.IdentityOf(td)
 	prices := agentspec.PricesOf(&td.Spec)
-	if first := FirstPrices(td); id.Mode == agentspec.Paper && first != "" && first != prices {
+	if first := td.Status.FirstPrices; id.Mode == agentspec.Paper && first != "" && first != prices {
 		id.Mode += "-" + string(prices)
 	}
 	return id.Folder()
-}
-
-// FirstPrices returns status.firstPrices. Version 0.6.0 called recorded prices real. If its status says that the
-// pod runs this very manifest on real prices although they are recorded, the value is corrected, so that the
-// agent keeps its folder.
-func FirstPrices(td *v1alpha1.TauDaemon) v1alpha1.PriceKind {
-	s := &td.Status
-	calledReal := s.FirstPrices == v1alpha1.PricesReal && s.Prices == v1alpha1.PricesReal
-	// In these states, an edit from real prices may still be under way, or the daemon may have found real ones.
-	unsettled := []v1alpha1.State{v1alpha1.StatePending, v1alpha1.StateStalled, v1alpha1.StateHalted}
-	applied := s.ObservedGeneration == td.Generation && !slices.Contains(unsettled, s.State)
-	if calledReal && applied && agentspec.HasReplay(&td.Spec) {
-		return v1alpha1.PricesSimulated
-	}
-	return s.FirstPrices
 }
 
 // PricesIn returns the kind of prices of the ledger in a folder, or "" for a Live one. first is

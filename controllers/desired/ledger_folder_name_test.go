@@ -31,27 +31,3 @@ func TestFirstKindOfPricesKeepsThePlainFolder(t *testing.T) {
 		}
 	}
 }
-
-func TestRecordedPricesThatWereCalledRealKeepTheirFolder(t *testing.T) {
-	const plain, other = "paper-ETH-USD", "paper-simulated-ETH-USD"
-	for name, c := range map[string]struct {
-		change func(*v1alpha1.TauDaemon)
-		want   string
-	}{
-		"as 0.6.0 has left it": {func(*v1alpha1.TauDaemon) {}, plain},
-		"just edited":          {func(td *v1alpha1.TauDaemon) { td.Generation++ }, other},
-		"the edit waits":       {func(td *v1alpha1.TauDaemon) { td.Status.State = v1alpha1.StatePending }, other},
-		"the edit is applied":  {func(td *v1alpha1.TauDaemon) { td.Status.Prices = "simulated" }, other},
-		"the daemon objects":   {func(td *v1alpha1.TauDaemon) { td.Status.State = v1alpha1.StateHalted }, other},
-	} {
-		td := &v1alpha1.TauDaemon{
-			Spec:   v1alpha1.TauDaemonSpec{Mode: v1alpha1.ModePaper, Market: "ETH/USD"},
-			Status: v1alpha1.TauDaemonStatus{FirstPrices: "real", Prices: "real", State: v1alpha1.StateRunning},
-		}
-		td.Spec.Oracle.Sources = []v1alpha1.OracleSource{{Name: "a", Replay: &v1alpha1.ReplaySource{}}}
-		c.change(td)
-		if got := desired.LedgerFolder(td); got != c.want {
-			t.Errorf("%s: want %s, got %s", name, c.want, got)
-		}
-	}
-}

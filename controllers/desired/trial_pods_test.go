@@ -78,7 +78,7 @@ func trialPods(t *testing.T, checks desired.TrialChecks) (td *v1alpha1.TauDaemon
 	return td, daemon, strategy
 }
 
-func TestTrialChecksNeedNoFlagThatAnOlderDaemonLacks(t *testing.T) {
+func TestTrialPodGetsItsChecksInVariables(t *testing.T) {
 	for checks, want := range map[*desired.TrialChecks]string{
 		{Prices: true}:                                     "",
 		{Prices: true, Sources: true, URL: true}:           "sources,url",

@@ -33,8 +33,7 @@ type Inputs struct {
 	limits, sources, program, url, archive, notifications, pod uint64
 }
 
-// fields returns the hashes in the order of the annotation. Add a new one at the end, so that the records
-// of running agents stay readable after an upgrade.
+// fields returns the hashes in the order of the annotation.
 func (in *Inputs) fields() []*uint64 {
 	return []*uint64{
 		&in.generation, &in.spec, &in.files, &in.limits, &in.sources, &in.template,
@@ -50,18 +49,21 @@ func (in Inputs) String() string {
 	return string(text[1:])
 }
 
-// parseInputs is the inverse of String. A hash that is missing at the end stays 0, and so counts as edited.
+// parseInputs is the inverse of String.
 func parseInputs(record string) (in Inputs, ok bool) {
 	words := strings.Fields(record)
 	fields := in.fields()
-	for i := range min(len(words), len(fields)) {
+	if len(words) < len(fields) {
+		return Inputs{}, false
+	}
+	for i := range fields {
 		hash, err := strconv.ParseUint(words[i], 16, 64)
 		if err != nil {
 			return Inputs{}, false
 		}
 		*fields[i] = hash
 	}
-	return in, len(words) > 0
+	return in, true
 }
 
 // InputsOf returns the inputs of the wanted template.
@@ -166,7 +168,9 @@ func (o *Observed) InputsToRecord(t *desired.Template) Inputs {
 		in.template = Hash(t.Digest)
 		return in
 	}
-	in := o.editedFrom() // without an edit, this completes the record of an earlier operator
+	// Without an edit, the hashes are renewed. Otherwise a default that a new CRD has added would count as
+	// an edit at the next generation.
+	in := o.editedFrom()
 	in.template = o.podInputs().template
 	return in
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
@@ -13,12 +12,12 @@ import (
 // firstPrices returns status.firstPrices of a Paper agent, which is the kind of prices of the ledger
 // in the folder with the plain name.
 //
-// The operator can't read that ledger, so it assumes the kind that the spec has. That is wrong if the
-// sources were edited during the upgrade from 0.5.0, and can be wrong after the status was lost. The
-// daemon then halts, and the corrected value gives its next pod another folder.
+// The operator can't read that ledger, so it assumes the kind that the spec has. That can be wrong
+// after the status was lost. The daemon then halts, and the corrected value gives its next pod another
+// folder.
 func firstPrices(o *plan.Observed) v1alpha1.PriceKind {
 	now := agentspec.PricesOf(&o.TauDaemon.Spec)
-	first := cmp.Or(desired.FirstPrices(o.TauDaemon), now)
+	first := cmp.Or(o.TauDaemon.Status.FirstPrices, now)
 	switch {
 	case first != now || !refusesLedgerForPrices(o):
 		return first

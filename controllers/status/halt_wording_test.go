@@ -31,7 +31,7 @@ func TestHaltSaysWhoCausedItAndWhatEndsIt(t *testing.T) {
 		"the daemon": {"HaltOrdered", "a sell is unknown", &halt{By: "Daemon", EndsWith: "Resume"},
 			"the daemon has halted itself, as its books may be wrong (HaltOrdered: a sell is unknown). " +
 				"Make sure that your account at the exchange matches the agent's position" + resume},
-		"version 0.5.0": {"HaltOrdered", "a sell is unknown; the command resume ends this manual halt", nil,
+		"no details": {"HaltOrdered", "a sell is unknown; the command resume ends this manual halt", nil,
 			"it is halted (HaltOrdered: a sell is unknown; the command resume ends this manual halt). " +
 				"Review the reason for the halt"},
 		"a volume of root": {"LedgerUnreadable", "permission denied", &halt{By: "Daemon", EndsWith: "Restart"},

@@ -35,10 +35,3 @@ func TestLastQuarantineStaysUntilAnotherQuarantineOrLedger(t *testing.T) {
 		})
 	}
 }
-
-func TestLastQuarantineThatAnOlderCRDDropsIsNoticed(t *testing.T) {
-	sent := &v1alpha1.TauDaemonStatus{LastQuarantine: &v1alpha1.LastQuarantine{Incident: "q5"}}
-	if !Pruned(sent, &v1alpha1.TauDaemonStatus{}) {
-		t.Error("want the status to count as pruned")
-	}
-}

@@ -28,11 +28,10 @@ func reportedSpecs(reported, earlier *v1alpha1.SpecsReport) *v1alpha1.SpecsRepor
 
 func hasValidRuleFiles(s *v1alpha1.SpecsReport) bool {
 	count := s.RuleFileCount
-	if count == nil || *count < 0 || *count > rules.MaxRules {
+	if count == nil || int(*count) != len(s.RuleFiles) || *count > rules.MaxRules {
 		return false
 	}
-	completeOrAbsent := len(s.RuleFiles) == int(*count) || len(s.RuleFiles) == 0
-	return completeOrAbsent && !slices.ContainsFunc(s.RuleFiles, isMalformedRuleFile)
+	return !slices.ContainsFunc(s.RuleFiles, isMalformedRuleFile)
 }
 
 func isMalformedRuleFile(f v1alpha1.RuleFile) bool {

@@ -19,8 +19,8 @@ func TestRuleFilesAreUnknownUnlessReportedAndValid(t *testing.T) {
 	for name, c := range map[string]struct{ reported, want *v1alpha1.SpecsReport }{
 		"a list":           {withRuleFiles(1, file), withRuleFiles(1, file)},
 		"none":             {withRuleFiles(0), withRuleFiles(0)},
-		"a dropped list":   {withRuleFiles(12), withRuleFiles(12)},
-		"an older daemon":  {unknown, unknown},
+		"a dropped list":   {withRuleFiles(12), unknown},
+		"no count":         {unknown, unknown},
 		"no specs":         {nil, unknown},
 		"a partial list":   {withRuleFiles(2, file), unknown},
 		"a negative count": {withRuleFiles(-1), unknown},
@@ -31,12 +31,5 @@ func TestRuleFilesAreUnknownUnlessReportedAndValid(t *testing.T) {
 		if diff := cmp.Diff(c.want, reportedSpecs(c.reported, withRuleFiles(1, file))); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
-	}
-}
-
-func TestRuleFilesThatAnOlderCRDDropsAreNoticed(t *testing.T) {
-	sent := &v1alpha1.TauDaemonStatus{Specs: withRuleFiles(1)}
-	if !Pruned(sent, &v1alpha1.TauDaemonStatus{Specs: &v1alpha1.SpecsReport{Digest: "d"}}) {
-		t.Error("want the status to count as pruned")
 	}
 }

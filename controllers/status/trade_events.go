@@ -111,7 +111,7 @@ func newSettingWarnings(r *v1alpha1.Report, template string, recorded *v1alpha1.
 }
 
 // blockNotice returns the daemon's sentences about a block. A report lacks them before the first tick,
-// and a daemon of version 0.6.0 may leave them out. The clause cause then stands in.
+// and at its size limit. The clause cause then stands in.
 func blockNotice(r *v1alpha1.Report, code, cause string) string {
 	b := v1alpha1.Block{Message: cause}
 	for _, reported := range r.Blocks {

@@ -128,7 +128,7 @@ func TestWarningsAboutTheSettingsHaveOneEventForEachEdit(t *testing.T) {
 	}{
 		{"the first report", "1", v1alpha1.PhaseRunning, warnings, event},
 		{"the next report", "1", v1alpha1.PhaseRunning, warnings, nil},
-		{"a report of 0.6.0 that leaves them out", "1", v1alpha1.PhaseRunning, nil, nil},
+		{"a long report that leaves them out", "1", v1alpha1.PhaseRunning, nil, nil},
 		{"a report that has them again", "1", v1alpha1.PhaseRunning, warnings, nil},
 		{"a new pod repeats the earlier daemon's report", "2", v1alpha1.PhaseStopped, warnings, nil},
 		{"an edit that keeps the mistake", "2", v1alpha1.PhaseRunning, warnings, event},
