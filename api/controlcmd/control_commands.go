@@ -20,8 +20,8 @@ const (
 	// Its argument is a Reduction, and daemon/core/exit_reduce_command.go implements it.
 	Reduce Name = "reduce"
 	// KeepCoins is flatten --keep-coins, which ends one position without a sale. Its argument is a
-	// Position, and daemon/core/flatten_keep_coins.go implements it. It is no argument of Flatten, because an
-	// older daemon ignores that argument in an annotation, and would sell.
+	// Position, and daemon/core/flatten_keep_coins.go implements it. It is no argument of Flatten, because a
+	// mistyped argument of Flatten in an annotation is ignored, and the daemon would sell.
 	KeepCoins Name = "keep-coins"
 )
 

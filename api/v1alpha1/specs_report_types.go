@@ -10,11 +10,11 @@ type SpecsReport struct {
 	Bundled bool `json:"bundled"`
 	// ruleFileCount is the number of rule files in force, which are your own safety specs. Only 0
 	// means that there are none. If the field is absent, the daemon has not reported its rule
-	// files, for example because it has an older version.
+	// files.
 	// +optional
 	RuleFileCount *int32 `json:"ruleFileCount,omitempty"`
-	// ruleFiles lists the rule files in force. The list is either complete or absent. Only a
-	// daemon of version 0.6.0 or earlier may leave it out.
+	// ruleFiles lists the rule files in force. The list is complete whenever ruleFileCount is
+	// present.
 	// +listType=atomic
 	// +optional
 	RuleFiles []RuleFile `json:"ruleFiles,omitempty"`

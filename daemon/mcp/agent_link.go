@@ -119,7 +119,7 @@ func millis(n int64) time.Duration { return time.Duration(n) * time.Millisecond 
 // refusals describes the inbox's errors. Its own text is not quoted, because another server at that
 // address might echo the token.
 var refusals = map[int]string{
-	http.StatusBadRequest:      "the inbox found it invalid. The agent may be of an older version",
+	http.StatusBadRequest:      "the inbox found it invalid",
 	http.StatusUnauthorized:    "the inbox rejected the token. Do not retry, and ask the user to check its file",
 	http.StatusTooManyRequests: "too many proposals are queued. Wait for the next tick",
 }

@@ -94,8 +94,7 @@ func (r *reply) describeOutcome(a *history.Agent) string {
 	p := &r.recorded
 	u := a.Units()
 	if p.Tick == 0 || p.Outcome == history.Ordered && r.Order == nil {
-		return explain.Sentences("the details of this outcome are unknown, so call get_trades",
-			"the agent may be of an older version, and need a restart")
+		return explain.Sentences("the details of this outcome are unknown, so call get_trades")
 	}
 	cause := p.Message
 	if p.Reason != "" { // The wording of a reason is in the present tense, and the reply may be read hours later.

@@ -66,13 +66,13 @@ func TestReplyNamesTheLevelThatWasReachedAlready(t *testing.T) {
 	r.signal("target", `"want": "long", "target": 99`, "the price of 100 USD has already reached the target of 99 USD")
 }
 
-func TestReplyOfAnOlderAgentAdmitsThatItLacksTheDetails(t *testing.T) {
+func TestReplyAdmitsThatItLacksTheDetailsOfAnOrder(t *testing.T) {
 	r := newRig(t)
-	older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	incomplete := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, `{"ticks": [{"tick": 7, "proposals": [{"id": "a", "want": "flat", "outcome": "ordered"}]}]}`)
 	}))
-	t.Cleanup(older.Close)
-	r.link.StatusURL = older.URL
+	t.Cleanup(incomplete.Close)
+	r.link.StatusURL = incomplete.URL
 	r.expect("get_proposal", `{"id": "a"}`, "The details of this outcome are unknown", `"position":"unknown"`)
 }
 

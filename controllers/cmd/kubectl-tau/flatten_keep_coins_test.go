@@ -16,7 +16,7 @@ import (
 func TestKeepCoinsNamesThePositionOfOneAgent(t *testing.T) {
 	for _, c := range []struct{ target, id, said string }{
 		{"eth", "3f9c01ab", "took keep-coins position=3f9c01ab"},
-		{"eth", "", "too old for --keep-coins"},
+		{"eth", "", "reports no position"},
 		{"--all", "3f9c01ab", "Name one agent"},
 		{"--selector=a=b", "3f9c01ab", "Name one agent"},
 	} {
@@ -28,7 +28,8 @@ func TestKeepCoinsNamesThePositionOfOneAgent(t *testing.T) {
 			responds(true)(td)
 		}, []client.Object{td}, "flatten", c.target, "--keep-coins")
 		said := fmt.Sprint(out, err)
-		if !strings.Contains(said, c.said) || after != "" || (err == nil) != strings.HasPrefix(c.said, "took") {
+		taken := strings.HasPrefix(c.said, "took")
+		if !strings.Contains(said, c.said) || (after != "") != taken || (err == nil) != taken {
 			t.Errorf("%+v: got %q and the annotation %q", c, said, after)
 		}
 	}

@@ -10,35 +10,41 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-func TestReduceDisplacesNoOtherControlCommand(t *testing.T) {
-	const took = "took reduce keep=75% entry=12"
+func TestReduceDisplacesNoOtherPendingCommand(t *testing.T) {
+	const given = "reduce keep=75% entry=12"
 	for _, c := range []struct {
-		before, meanwhile string
-		entry             int64
-		said, after       string
+		before      string
+		entry       int64
+		said, after string
 	}{
-		{"", "", 12, took, ""},
-		{"5 pause", "", 12, took, "5 pause"},
-		{"6 reduce keep=80% entry=12", "", 12, took, ""},
-		{"5 pause", "9 flatten", 12, took, "9 flatten"},
-		{"6 flatten", "", 12, "has not taken the last command, flatten", "6 flatten"},
-		{"6 halt", "", 12, "has not taken the last command, halt", "6 halt"},
-		{"", "", 0, "reports no position", ""},
+		{"", 12, "took " + given, given},
+		{"5 pause", 12, "took " + given, given},
+		{"6 reduce keep=80% entry=12", 12, "took " + given, given},
+		{"6 flatten", 12, "has not taken the last command, flatten", "flatten"},
+		{"6 halt", 12, "has not taken the last command, halt", "halt"},
+		{"", 0, "reports no position", ""},
 	} {
 		td := quarantined()
 		td.Annotations = map[string]string{v1alpha1.AnnotationVerb: c.before}
 		td.Status.Verb.Serial = 5
 		td.Status.Position.EntryTick = c.entry
-		after := c.before
+		annotation := c.before
 		out, err := run(t, func(td *v1alpha1.TauDaemon) {
-			after = td.Annotations[v1alpha1.AnnotationVerb]
+			annotation = td.Annotations[v1alpha1.AnnotationVerb]
 			responds(true)(td)
-			if c.meanwhile != "" {
-				td.Annotations[v1alpha1.AnnotationVerb] = c.meanwhile
-			}
 		}, []client.Object{td}, "reduce", "eth", "--keep=75%")
+		_, after, _ := strings.Cut(annotation, " ")
 		if said := fmt.Sprint(out, err); !strings.Contains(said, c.said) || after != c.after {
-			t.Errorf("%+v: got %q and the annotation %q", c, said, after)
+			t.Errorf("%+v: got %q and the annotation %q", c, said, annotation)
 		}
+	}
+}
+
+func TestReduceWithoutAResponseSaysThatItRemainsInEffect(t *testing.T) {
+	td := quarantined()
+	td.Status.Position.EntryTick = 12
+	_, err := run(t, func(*v1alpha1.TauDaemon) {}, []client.Object{td}, "reduce", "eth", "--keep=75%", "--wait=1ms")
+	if !strings.Contains(fmt.Sprint(err), "remains in effect") {
+		t.Errorf("want a command that remains in effect, got %v", err)
 	}
 }

@@ -10,9 +10,7 @@ import (
 )
 
 // EnvTrialChecks is the variable in which the operator lists, with commas, the parts that a trial
-// pod must try. It is not a flag, because an agent may be pinned to an older daemon, which would
-// fail every trial over a flag that it does not know. For the same reason, a daemon skips a part
-// that it does not know.
+// pod must try.
 const EnvTrialChecks = "TAUD_TRIAL_CHECKS"
 
 // EnvTrialEarlierURL is the variable with the strategy's URL before the edit, if there was one.

@@ -1,7 +1,5 @@
 package status
 
-import "fmt"
-
 // addSpecs adds the user's own specs, and each rule file with its hash.
 func (a *Agent) addSpecs(t *table) {
 	s := a.Specs
@@ -12,10 +10,8 @@ func (a *Agent) addSpecs(t *table) {
 		t.add("specs", "your own, with the digest "+s.Digest)
 	}
 	switch count := s.RuleFileCount; {
-	case count == nil:
+	case count == nil || int(*count) != len(s.RuleFiles):
 		t.add("rule files", "unknown: the daemon has not reported them")
-	case int(*count) != len(s.RuleFiles):
-		t.add("rule files", fmt.Sprintf("%d in force, which this version of the daemon does not list", *count))
 	case *count == 0 && a.Details:
 		t.add("rule files", "none")
 	}

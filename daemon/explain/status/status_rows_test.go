@@ -39,7 +39,7 @@ func TestRows(t *testing.T) {
 		}}, "rule file      a.tau sha256:3f9c", true},
 		{"unreported rule files", status.Agent{Specs: &v1alpha1.SpecsReport{}}, "rule files     unknown", true},
 		{"a dropped list", status.Agent{Specs: &v1alpha1.SpecsReport{RuleFileCount: new(int32(2))}},
-			"rule files     2 in force", true},
+			"rule files     unknown", true},
 		{"no rule files", status.Agent{Specs: &v1alpha1.SpecsReport{RuleFileCount: new(int32)}}, "rule file", false},
 		{"no rule files, in detail",
 			status.Agent{Specs: &v1alpha1.SpecsReport{RuleFileCount: new(int32)}, Details: true},
