@@ -30,5 +30,5 @@
 // The audit trusts what the venue and the sources reported, and each tick's price and its verdict
 // on freshness. It also trusts the stated peak equity, RiskPolicy and strategy's stop, which can
 // only raise a trigger. It takes the books as they are stated in opening balances, after pruned records,
-// and in the records of an unknown logic version.
+// in the records of a logic version that it does not cover, and in the boot record after those.
 package audit

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -12,8 +13,32 @@ import (
 // OldestVersion is the logic version of the release 0.4.0, and the oldest one that can be audited.
 const OldestVersion = 19
 
-// ReleasedVersions lists the logic version of each release: 0.4.0, 0.5.0, 0.6.0 and 0.7.0.
-func ReleasedVersions() []int { return []int{OldestVersion, 23, 24, 25} }
+// releases has the first release of each logic version. Three programs were handed out as 0.1.0.
+var releases = map[int]string{
+	4:  "0.1.0",
+	7:  "0.1.0",
+	10: "0.1.0",
+	14: "0.2.0",
+	17: "0.3.0",
+	19: "0.4.0",
+	23: "0.5.0",
+	24: "0.6.0",
+	25: "0.7.0",
+}
+
+// Release returns the first release with that logic version, such as 0.6.0, or "" if no release has it.
+func Release(version int) string { return releases[version] }
+
+// ReleasedVersions lists the logic versions of the releases that can be audited, in ascending order.
+func ReleasedVersions() []int {
+	all := slices.Sorted(maps.Keys(releases))
+	return all[slices.Index(all, OldestVersion):]
+}
+
+// Covers reports whether the audit checks the money in the records of that logic version.
+func (a *Auditor) Covers(version int) bool {
+	return OldestVersion <= version && version <= a.LogicVersion
+}
 
 // The logic versions from which these rules hold. Older records are not checked against them.
 const (
@@ -25,14 +50,17 @@ const (
 	newestLongSince = 24
 	// stopChecksSince is when a holder began to record a price between two ticks that are far apart.
 	stopChecksSince = 25
+	// venueDefaultsSince is when the default slippage and the simulated exchange stop began to
+	// depend on the venue.
+	venueDefaultsSince = 26
 )
 
 // useVersion continues with the logic version of a boot record, and reports it if it is suspicious.
 // Claiming another version is how a forger would avoid the replay.
 func (a *Auditor) useVersion(boot *ledger.Record, version int) {
 	r := &a.report
-	a.follows = version < OldestVersion || version > a.LogicVersion
-	released := version == a.LogicVersion || slices.Contains(ReleasedVersions(), version)
+	a.follows = !a.Covers(version)
+	released := version == a.LogicVersion || Release(version) != ""
 	switch {
 	case a.follows && !slices.Contains(r.UnknownVersions, version):
 		r.UnknownVersions = append(r.UnknownVersions, version)
@@ -41,11 +69,40 @@ func (a *Auditor) useVersion(boot *ledger.Record, version int) {
 	}
 	if version < a.version {
 		r.Downgrades = append(r.Downgrades, momentOf(boot))
+		if !a.isRollback(version) {
+			r.UnusualDowngrades = append(r.UnusualDowngrades, momentOf(boot))
+		}
+	}
+	if !slices.Contains(a.versions, version) && released {
+		a.versions = append(a.versions, version)
 	}
 	if version != a.version {
 		a.signals.entry = signal{} // The versions may disagree on which long counts.
 	}
 	a.version = version
+}
+
+// isRollback reports whether a lower logic version is one to which an owner would return: a release
+// that the ledger has had before, or the release before the present version.
+func (a *Auditor) isRollback(version int) bool {
+	released := ReleasedVersions()
+	present, _ := slices.BinarySearch(released, a.version)
+	return slices.Contains(a.versions, version) || present > 0 && released[present-1] == version
+}
+
+// withDefaultsOf returns the terms t of the logic version from, as the version to would have derived
+// them from an unchanged manifest. A default that a release has changed is not the owner's choice, and
+// would otherwise give every later audit of an honest ledger a warning.
+func (t *Terms) withDefaultsOf(from, to int) *Terms {
+	const slippageBefore, slippageSince = 10, 50
+	derived := *t
+	if from < venueDefaultsSince && to >= venueDefaultsSince && t.SlippageBps == slippageBefore {
+		derived.SlippageBps = slippageSince
+	}
+	if from >= venueDefaultsSince && to < venueDefaultsSince && t.Mode == paper {
+		derived.ExchangeStop = false
+	}
+	return &derived
 }
 
 // isReplayed reports whether a replay can recompute the records since the last boot.

@@ -17,9 +17,10 @@ type Report struct {
 	Trades int `json:"trades"`
 	// Periods lists the audited records with their terms. Pruned records and unknown versions leave gaps.
 	Periods []TermsPeriod `json:"periods"`
-	// Trusted lists the records whose books were taken as stated: opening balances, and the first books
-	// after pruned records or of an unknown version. If there is one, Realized and Burned include amounts
-	// that were not checked, and the other figures cover only the records of Periods.
+	// Trusted lists the records whose books were taken as stated: opening balances, the first books
+	// after pruned records, and the boots at which an unknown version begins and ends. If there is one,
+	// Realized and Burned include amounts that were not checked, and the other figures cover only the
+	// records of Periods.
 	Trusted []Moment `json:"trusted,omitempty"`
 	// Realized is the result of all sales, after fees and gas and before burns.
 	Realized string `json:"realized"`
@@ -50,6 +51,9 @@ type Report struct {
 	UnknownVersions    []int    `json:"unknown_versions,omitempty"`
 	UnreleasedVersions []int    `json:"unreleased_versions,omitempty"`
 	Downgrades         []Moment `json:"downgrades,omitempty"`
+	// UnusualDowngrades are those Downgrades that lead neither to a release that the ledger has had
+	// before, nor to the previous release.
+	UnusualDowngrades []Moment `json:"unusual_downgrades,omitempty"`
 }
 
 // Moment is a record's sequence number and its Unix time in milliseconds.

@@ -254,3 +254,65 @@ func TestEachReleaseOfTheDrawdownLimitIsListed(t *testing.T) {
 		t.Errorf("want two trades and two releases, got %d, %+v and %v", got.Trades, got.DrawdownReleases, err)
 	}
 }
+
+// restarted returns the records of an agent that has started once for each logic version. The edits
+// apply from its second start on.
+func restarted(t *testing.T, first, edit string, versions ...int) []*ledger.Record {
+	a := agenttest.New(t, spec, first)
+	a.Start()
+	a.Spec += edit + "\n"
+	for range versions[1:] {
+		a.Restart()
+	}
+	records := a.Records()
+	for _, rec := range records {
+		if rec.Kind == ledger.KindBoot {
+			*rec = *edited(t, []*ledger.Record{rec}, `"rules":\d+`, fmt.Sprint(`"rules":`, versions[0]))[0]
+			versions = versions[1:]
+		}
+	}
+	return records
+}
+
+func TestOnlyARollbackIsAUsualDowngrade(t *testing.T) {
+	for _, c := range []struct {
+		versions []int
+		unusual  int
+	}{
+		{[]int{26, 25, 26, 25}, 0},
+		{[]int{23, 26, 23}, 0},
+		{[]int{26, 24}, 1},
+		{[]int{24, 26, 19}, 1},
+		{[]int{22, 26, 22}, 1},
+		{[]int{19, 17}, 1},
+	} {
+		got, err := run(restarted(t, "", "", c.versions...))
+		if err != nil || len(got.Downgrades) == 0 || len(got.UnusualDowngrades) != c.unusual {
+			t.Errorf("%v: want %d unusual downgrades, got %v of %v, and %v",
+				c.versions, c.unusual, got.UnusualDowngrades, got.Downgrades, err)
+		}
+	}
+}
+
+func TestDefaultThatAReleaseChangesIsNotLooser(t *testing.T) {
+	slippage := func(bps int) string { return fmt.Sprintf("economics: {slippageBpsLimit: %d}", bps) }
+	const stop, noStop = "risk: {exchangeStop: true}", "risk: {exchangeStop: false}"
+	for _, c := range []struct {
+		before, after string
+		from, to      int
+		want          string
+	}{
+		{slippage(10), slippage(50), 25, 26, ""},
+		{slippage(10), slippage(51), 25, 26, "slippage"},
+		{slippage(20), slippage(50), 25, 26, "slippage"},
+		{slippage(10), slippage(50), 26, 26, "slippage"},
+		{slippage(10), slippage(50), 24, 25, "slippage"},
+		{stop, noStop, 26, 25, ""},
+		{stop, noStop, 25, 26, "exchange stop"},
+	} {
+		got, err := run(restarted(t, c.before, c.after, c.from, c.to))
+		if err != nil || len(got.Periods) != 2 || strings.Join(got.Periods[1].Looser, ", ") != c.want {
+			t.Errorf("%+v: got %+v and %v", c, got.Periods, err)
+		}
+	}
+}

@@ -203,7 +203,8 @@ func (b *bootRecord) customSpecs() (custom []Digest, _ error) {
 }
 
 // beginTerms makes t the terms from the record rec on. It begins a period unless the last one goes on.
-func (a *Auditor) beginTerms(rec *ledger.Record, t *Terms) {
+// versionBefore is the logic version of the records before rec.
+func (a *Auditor) beginTerms(rec *ledger.Record, t *Terms, versionBefore int) {
 	next := TermsPeriod{First: rec.Seq, FirstMS: rec.UnixMilli, Terms: *t}
 	if n := len(a.report.Periods); n > 0 {
 		last := &a.report.Periods[n-1]
@@ -217,7 +218,7 @@ func (a *Auditor) beginTerms(rec *ledger.Record, t *Terms) {
 		if last.Last+1 == rec.Seq && reflect.DeepEqual(last.Terms, next.Terms) {
 			return
 		}
-		next.Looser = t.looserThan(&last.Terms)
+		next.Looser = t.looserThan(last.withDefaultsOf(versionBefore, a.version))
 		next.SourcesEdited = !sameDigest && t.SourcesDigest != "" && last.SourcesDigest != ""
 		next.PositionOpen = next.SourcesEdited && a.exposure.whole.FromMS != 0
 	}

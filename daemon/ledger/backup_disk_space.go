@@ -12,24 +12,24 @@ import (
 // SpaceOptions.Warn, so a backup neither blocks the agent's buys nor makes the ledger use its reserve.
 const backupMargin = warnSegments * DefaultSegmentBytes
 
-// backUpSparingDisk is backUp for a put that writes to the directory out. If out is on the ledger's disk, it
+// sparingDisk calls fill with a put that writes to the directory out. If out is on the ledger's disk, it
 // checks the free space before each file, because other programs may use that disk meanwhile.
-func (f *folder) backUpSparingDisk(out string, put putFile, m *meter) error {
+func (f *folder) sparingDisk(out string, put putFile, fill func(putFile) error) error {
 	shared, err := shareDisk(f.dir, out)
 	if err != nil {
 		return err
 	}
 	if !shared {
-		return f.backUp(put, m)
+		return fill(put)
 	}
 	left := f.files()
-	return f.backUp(func(name string, size int64, content io.Reader) error {
+	return fill(func(name string, size int64, content io.Reader) error {
 		if err := checkRoom(out, max(left, size)); err != nil {
 			return err
 		}
 		left -= size
 		return put(name, size, content)
-	}, m)
+	})
 }
 
 // shareDisk reports whether two directories draw on the same free space. The subvolumes of a btrfs do, although

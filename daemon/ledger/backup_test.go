@@ -230,6 +230,7 @@ func TestBackupStatesItsLength(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	script := verifyPy(t)
 	lastLine := bytes.LastIndexByte(records[:len(records)-1], '\n') + 1
 	for name, c := range map[string]struct {
 		file string
@@ -265,6 +266,9 @@ func TestBackupStatesItsLength(t *testing.T) {
 				if found != c.want || (err == nil) != (c.want == "") {
 					t.Errorf("expected the problem %q, found %v", c.want, err)
 				}
+			}
+			if said, code := script(out); (code == 0) != (c.want == "") || !strings.Contains(said, c.want) {
+				t.Errorf("verify.py: expected the problem %q, found exit code %d and %s", c.want, code, said)
 			}
 			if exists(filepath.Join(restored, lengthName)) {
 				t.Error("expected a restored ledger without a stated length, found one")

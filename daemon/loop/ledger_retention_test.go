@@ -123,6 +123,13 @@ func TestOldSegmentsArePrunedInTheBackgroundAndTheLedgerGoesOn(t *testing.T) {
 		len(found.Trusted) == 0 || found.Ticks == 0 {
 		t.Errorf("replay of %d records: %+v", head, found)
 	}
+	inGaps := uint64(0)
+	for _, gap := range found.Gaps {
+		inGaps += gap.Last - gap.First + 1
+	}
+	if inGaps != found.Pruned+found.Passed {
+		t.Errorf("want gaps of %d records, got %+v", found.Pruned+found.Passed, found.Gaps)
+	}
 	compared, err := replay.Edited(r.Dir, replay.Edit{
 		Rules: func(*core.Boot) ([]rules.Rule, error) { return nil, nil },
 		Specs: func(*core.Params) ([contract.Count]core.Spec, error) {

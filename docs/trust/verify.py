@@ -314,10 +314,21 @@ def verify(folder, key, size=None):
     return seq, head, root(edge), founder
 
 
+def check_length(folder: str, records: int) -> None:
+    """A backup states its number of records, so that a copy that was cut off does not pass as a shorter ledger."""
+    if not os.path.exists(os.path.join(folder, "backup.length")):
+        return
+    stated = read(folder, "backup.length")
+    expect(re.fullmatch(rb"[0-9]{1,20}\n", stated), "backup.length", "content lost", "a number of records", stated[:40])
+    expect(records >= int(stated), "backup.length", "backup is cut off", f"{int(stated)} records", records)
+
+
 def verify_ledger(folder, key, trusted, size=None):
     """Size, head, root and the number of unsigned records. A trusted key must have signed the ledger."""
     known, _ = checkpoint(folder, key)
     n, head, tree, founder = verify(folder, key, size)
+    if size is None:
+        check_length(folder, n)
     if not trusted:
         return n, head, tree, n - known if known <= n else n
     expect(known > 0, "checkpoint", "signature", f"one by {key}", f"none: no signature covers the {n} records")

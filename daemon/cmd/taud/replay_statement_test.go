@@ -170,10 +170,14 @@ func TestReplayJudgesAClaimOfAnotherVersion(t *testing.T) {
 		version, gain, code int
 		want                string
 	}{
-		{23, 0, exitGood, "warning: the logic version decreases. … decisions of 2 records were not replayed."},
-		{22, 0, exitGood, "decreases; some records have a logic version that was never released."},
+		{25, 0, exitGood, "passed: … 2 records were not replayed. The agent was rolled back to an earlier release."},
+		{25, 500, exitWrong, "fails the audit: books.cash: expected 899.9, found 1399.9"},
+		{23, 0, exitGood, "warning: the logic version decreases further … decisions of 2 records were not replayed."},
+		{22, 0, exitGood, "a rollback; some records have a logic version that was never released."},
 		{22, 500, exitWrong, "fails the audit: books.cash: expected 899.9, found 1399.9"},
-		{18, 500, exitUnsaid, "The audit is incomplete: some records have logic version 18,"},
+		{18, 500, exitUnsaid, "The audit is incomplete: records … have logic version 18, which no release has,"},
+		{17, 500, exitUnsaid, "The audit is incomplete: records … 0.3.0, … they follow records of a later release."},
+		{core.LogicVersion + 1, 500, exitUnsaid, "The audit is incomplete: records …, which is newer than this taud"},
 		{core.LogicVersion + 1, 500, exitUnsaid, "fees      0.10 USD, including gas (only in records 0 to "},
 	} {
 		a := holder(t)

@@ -23,12 +23,14 @@ type Result struct {
 	// Passed counts the records between a pruned gap and the snapshot at which replay resumes. Only
 	// their hash chain was verified.
 	Passed uint64 `json:"passed"`
+	// Gaps lists the records that Pruned and Passed count. Their logic version is unknown.
+	Gaps []Gap `json:"gaps,omitempty"`
 	// Trusted lists the sequence numbers of snapshots that were accepted without replay, because
 	// the records before them are pruned. The ledger's Merkle tree still commits to the pruned
 	// records.
 	Trusted []uint64 `json:"trusted,omitempty"`
-	// Followed lists the records of other logic versions. Their decisions can't be replayed, but Money
-	// covers them unless it names their version as unknown.
+	// Followed lists the records of other logic versions. Only the program of such a version can
+	// replay their decisions.
 	Followed []Range `json:"followed,omitempty"`
 	// Money is the result of the audit.
 	Money audit.Report `json:"money"`
@@ -51,6 +53,28 @@ type Range struct {
 	LogicVersion int    `json:"rules"`
 	First        uint64 `json:"first"`
 	Last         uint64 `json:"last"`
+	// Head is the leaf hash of the record Last. It identifies the ledger up to the end of the range.
+	Head ledger.Hash `json:"head"`
+	// Release is the first release with that logic version, or empty if this program knows of none.
+	Release string `json:"release,omitempty"`
+	// MoneyAudited is false if the version is too old or too new for the audit of the money.
+	MoneyAudited bool `json:"money_audited"`
+}
+
+// Gap is a run of records that were neither replayed nor audited, because they or the records before
+// them are pruned. First and Last are sequence numbers.
+type Gap struct {
+	First uint64 `json:"first"`
+	Last  uint64 `json:"last"`
+}
+
+// addGap adds the records from first to last to Gaps.
+func (r *Result) addGap(first, last uint64) {
+	if n := len(r.Gaps); n > 0 && r.Gaps[n-1].Last+1 == first {
+		r.Gaps[n-1].Last = last
+		return
+	}
+	r.Gaps = append(r.Gaps, Gap{First: first, Last: last})
 }
 
 // Ledger replays and audits the ledger in dir, using only its records. It takes no lock, so it can run
@@ -104,6 +128,7 @@ func run(a *pass, progress func(done, total int64)) (Result, error) {
 			return a.result, err
 		}
 		a.result.Pruned += gap.To - gap.From
+		a.result.addGap(gap.From, gap.To-1)
 		a.replayer = Replayer{}
 		a.started = false
 		from = gap.To
@@ -217,9 +242,17 @@ func (a *pass) count(rec *ledger.Record) {
 	case last >= 0 && r.Followed[last].LogicVersion == a.replayer.Boot.LogicVersion &&
 		r.Followed[last].Last+1 == rec.Seq:
 		r.Followed[last].Last = rec.Seq
+		r.Followed[last].Head = rec.Leaf
 	default:
-		r.Followed = append(r.Followed,
-			Range{LogicVersion: a.replayer.Boot.LogicVersion, First: rec.Seq, Last: rec.Seq})
+		version := a.replayer.Boot.LogicVersion
+		r.Followed = append(r.Followed, Range{
+			LogicVersion: version,
+			First:        rec.Seq,
+			Last:         rec.Seq,
+			Head:         rec.Leaf,
+			Release:      audit.Release(version),
+			MoneyAudited: a.auditor.Covers(version),
+		})
 	}
 }
 
@@ -227,12 +260,14 @@ func (a *pass) count(rec *ledger.Record) {
 func (a *pass) start(rec *ledger.Record) error {
 	if rec.Kind != ledger.KindSnapshot {
 		a.result.Passed++
+		a.result.addGap(rec.Seq, rec.Seq)
 		return nil
 	}
 	err := a.replayer.restore(a.dir, rec)
 	if errors.As(err, new(*ledger.PrunedError)) {
 		a.replayer = Replayer{}
 		a.result.Passed++
+		a.result.addGap(rec.Seq, rec.Seq)
 		return nil
 	}
 	if err != nil {

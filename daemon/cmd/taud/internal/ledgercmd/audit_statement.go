@@ -58,7 +58,11 @@ func printStatement(p *terminal.Printer, u explain.Units, m *audit.Report) {
 		row(label, "%s: %s", record(m.Statements[i].Moment), describeStatement(u, &m.Statements[i]))
 	}
 	for _, at := range m.Downgrades {
-		row("version", "%s: the logic version is lower than in the records before", record(at))
+		text := "the agent was rolled back to an earlier release"
+		if slices.Contains(m.UnusualDowngrades, at) {
+			text = "the logic version is lower than in the records before, and lower than after a rollback"
+		}
+		row("version", "%s: %s", record(at), text)
 	}
 	for _, version := range m.UnreleasedVersions {
 		row("version", "no release has logic version %d", version)

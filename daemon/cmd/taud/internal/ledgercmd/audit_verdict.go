@@ -12,7 +12,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
-	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
@@ -41,10 +40,9 @@ type verdict struct {
 func verdictOn(r *replay.Result) verdict {
 	m := &r.Money
 	v := verdict{Warnings: []string{}, NotReplayed: r.OtherVersions() + r.Pruned + r.Passed}
-	if len(m.UnknownVersions) > 0 {
-		v.Incomplete = fmt.Sprintf(
-			"some records have logic version %d, and this taud can audit only the versions %d to %d",
-			m.UnknownVersions[0], audit.OldestVersion, core.LogicVersion)
+	v.addUnauditedRanges(r)
+	if len(m.Downgrades) > len(m.UnusualDowngrades) {
+		v.remarks = append(v.remarks, "The agent was rolled back to an earlier release.")
 	}
 	hasCustomSpecs := func(p audit.TermsPeriod) bool { return len(p.CustomSpecs) > 0 }
 	isLooser := func(p audit.TermsPeriod) bool { return len(p.Looser) > 0 }
@@ -74,7 +72,7 @@ func verdictOn(r *replay.Result) verdict {
 		{slices.ContainsFunc(m.Statements, isUnusualFill), "a fill is far better than the recorded prices"},
 		{m.Position != nil && m.Position.Unguarded, "a position is open past its stop price or during a halt"},
 		{r.Pruned > 0, "the balances after the pruned records could not be checked"},
-		{len(m.Downgrades) > 0, "the logic version decreases"},
+		{len(m.UnusualDowngrades) > 0, "the logic version decreases further than in a rollback"},
 		{len(m.UnreleasedVersions) > 0, "some records have a logic version that was never released"},
 	} {
 		if c.applies {

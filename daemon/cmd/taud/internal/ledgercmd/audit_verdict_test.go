@@ -36,12 +36,14 @@ func TestFiguresOfAPrunedLedgerSayWhatTheyCover(t *testing.T) {
 		Trusted:  []audit.Moment{{Seq: 100, MS: 60_000}},
 		Realized: "5", Fees: "1", Burned: "0",
 	}}
+	r.Gaps = []replay.Gap{{First: 10, Last: 99}}
 	var got strings.Builder
 	p := terminal.NewPrinter(&got)
 	printReplayed(p, &r, replayedTheSame)
 	v := verdictOn(&r)
 	_ = v.print(p, "it adds up")
 	for _, want := range []string{
+		"records 10 to 99 were neither audited nor replayed",
 		"before burns (includes the unchecked balances of record 100 of 1970-01-01 00:01 UTC)\n",
 		"worst day no realized loss (only in records 0 to 9, 100 to 119)\n",
 		"warning: the balances after the pruned records could not be checked. " +

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -94,13 +93,7 @@ func printReplayed(p *terminal.Printer, r *replay.Result, result string) {
 		p.Linef("the snapshot in record %d is trusted without replay: the records that led to it are pruned",
 			seq)
 	}
-	for _, f := range r.Followed {
-		checked := "so their money was audited, but their decisions, specs and rules were not replayed"
-		if slices.Contains(r.Money.UnknownVersions, f.LogicVersion) {
-			checked = "which this taud can neither audit nor replay"
-		}
-		p.Linef("records %d to %d have logic version %d, %s", f.First, f.Last, f.LogicVersion, checked)
-	}
+	printRanges(p, r)
 	if r.Records > 0 {
 		p.Linef("replayed %d records, %d ticks: %s", r.Records, r.Ticks, result)
 	}
@@ -136,7 +129,7 @@ func replayEdited(c *cobra.Command, dir string, a *cli.AgentFlags, asJSON bool) 
 			"An output that only they remember starts from its initial value.", found.Pruned)
 	}
 	for _, f := range found.Followed {
-		p.Linef("Records %d to %d have logic version %d, and were not compared.", f.First, f.Last, f.LogicVersion)
+		p.Linef("Records %d to %d have %s, and were not compared.", f.First, f.Last, describeVersion(f))
 	}
 	d := found.Difference
 	if d == nil && found.Ticks == 0 {
