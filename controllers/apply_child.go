@@ -44,11 +44,15 @@ func (a *applier) disown(ctx context.Context, live client.Object) status.Result 
 }
 
 // content returns the object with all its fields. The cache holds Leases and claims in full, but
-// only metadata of the other kinds. configMap has already fetched the full ConfigMap.
+// only metadata of the other kinds. configMap has already fetched an immutable ConfigMap.
 func (a *applier) content(ctx context.Context, cached client.Object) (client.Object, error) {
 	switch cached.(type) {
-	case *coordinationv1.Lease, *corev1.PersistentVolumeClaim, *corev1.ConfigMap:
+	case *coordinationv1.Lease, *corev1.PersistentVolumeClaim:
 		return cached, nil
+	case *corev1.ConfigMap:
+		if a.isImmutable(cached.GetName()) {
+			return cached, nil
+		}
 	}
 	whole := reflect.New(reflect.TypeOf(cached).Elem()).Interface().(client.Object)
 	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(cached), whole); client.IgnoreNotFound(err) != nil {
@@ -82,7 +86,7 @@ func applyChild[T applyConfiguration[T]](
 	}
 	want.WithAnnotations(map[string]string{desired.AnnotationApplied: digest})
 	wanted := digest
-	if kind == "ConfigMap" {
+	if kind == "ConfigMap" && a.isImmutable(name) {
 		wanted = a.wantedConfigMap(name)
 	}
 	if !isNil(live) {
@@ -116,8 +120,13 @@ func applyChild[T applyConfiguration[T]](
 	return status.Join(done, wrote(err, "apply %s %s", kind, name))
 }
 
-// wantedConfigMap identifies what a ConfigMap should be. Its name is a digest of its content, so the
-// content is not needed.
+// isImmutable reports whether the agent's ConfigMap with that name never changes.
+func (a *applier) isImmutable(name string) bool {
+	return name != desired.CAName(a.observed.TauDaemon.Name)
+}
+
+// wantedConfigMap identifies what an immutable ConfigMap should be. Its name is a digest of its content,
+// so the content is not needed.
 func (a *applier) wantedConfigMap(name string) string { return fmt.Sprint(name, a.adminLabels()) }
 
 // adopt makes the operator the field manager of a child, and removes the owner reference of an

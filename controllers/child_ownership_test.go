@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -434,7 +435,10 @@ func TestAgentsWhoseNewPodIsRefusedKeepNoTurnLong(t *testing.T) {
 	t.Parallel()
 	expectOthersGetTheirTurn(t, func(w *world) {
 		w.refuseConfigMaps()
-		w.r.Settings.CABundle = "a new operator, which gives the daemons another ConfigMap"
+		w.r.Specs = maps.Clone(w.r.Specs) // A new operator gives the daemons another ConfigMap.
+		for name := range w.r.Specs {
+			w.r.Specs[name] += "# a comment\n"
+		}
 	})
 }
 

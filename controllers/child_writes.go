@@ -48,7 +48,7 @@ func (a *applier) fingerprint() uint64 {
 	p := a.plan
 	all := []string{
 		string(o.TauDaemon.UID), fmt.Sprint(o.TauDaemon.Generation, p.Replicas, p.NewLedger, p.Frozen, o.HasLease(),
-			o.StrategyMayUpdate(p)),
+			o.StrategyMayUpdate(p), a.CA.hash()),
 		o.Inputs.String(),
 		string(o.TauDaemon.Status.Mode), o.PodDigest(), o.AccountUser, fmt.Sprint(o.Taken, o.Leaving),
 	}
@@ -106,7 +106,7 @@ func (a *applier) adoptApproved(ctx context.Context) (done status.Result) {
 	if o.Applied == nil {
 		return done
 	}
-	for _, name := range []string{o.Applied.ConfigMap, o.Applied.Script} {
+	for _, name := range []string{o.Applied.ConfigMap, o.Applied.Script, o.Applied.CA} {
 		cm := o.ConfigMap(name)
 		if cm == nil || ownership(o.TauDaemon, cm) == ours {
 			continue

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -24,6 +25,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // This file plays everybody but the operator for rollout_simulation_test.go: the StatefulSet controller, the garbage
@@ -62,6 +64,8 @@ type walk struct {
 	backupLost bool
 	// outdatedSince is since when no pod has had the operator's image, or zero.
 	outdatedSince time.Time
+	// testImageBroken: a daemon with testImage can't sell. outage: the exchange serves nobody.
+	testImageBroken, outage bool
 	// refused has the writes of the operator that an admission policy rejects, such as "apply Service".
 	refused map[string]bool
 }
@@ -190,6 +194,38 @@ func digestOf(pod metav1.Object) string {
 func crashes(pod *corev1.Pod) bool {
 	c := &pod.Spec.Containers[0]
 	return c.Image == brokenImage || c.Resources.Limits.Memory().String() == brokenMemory
+}
+
+// breakImage makes each Live daemon with testImage unable to sell.
+func (w *walk) breakImage() {
+	w.testImageBroken = true
+	w.speak(v1alpha1.PhaseRunning)
+}
+
+func (w *walk) cannotSell(pod *corev1.Pod) bool {
+	return w.testImageBroken && pod.Spec.Containers[0].Image == testImage && runsLive(pod)
+}
+
+func runsLive(pod *corev1.Pod) bool {
+	return desired.ModeOf(pod.Annotations[desired.AnnotationLedger]) == v1alpha1.ModeLive
+}
+
+func (w *walk) setOutage(outage bool) {
+	w.outage = outage
+	w.speak(v1alpha1.PhaseRunning)
+}
+
+// reportsFrom reports whether the Lease has a recent report of that pod.
+func (w *walk) reportsFrom(pod *corev1.Pod) bool {
+	report := w.lease().Annotations[v1alpha1.AnnotationReport]
+	return strings.Contains(report, string(pod.UID)) && w.clock.Since(w.reported) < v1alpha1.LongestRenewal &&
+		strings.Contains(report, `"phase":"Running"`)
+}
+
+func triesVenue(trial *corev1.Pod) bool {
+	return slices.ContainsFunc(trial.Spec.Containers[0].Env, func(v corev1.EnvVar) bool {
+		return v.Name == agentspec.EnvTrialChecks && strings.Contains(v.Value, agentspec.TryVenue)
+	})
 }
 
 func (w *walk) nodeName() string { return fmt.Sprintf("node-%d.test", w.node) }
@@ -352,7 +388,8 @@ func (w *walk) runTrial() {
 	}
 	script := pod.Annotations["taudaemon.io/strategy-files"]
 	raises := w.configMaps()[script].Data["s.py"] == brokenScript
-	if crashes(pod) || raises && strings.Contains(pod.Spec.String(), plantest.PodIP) {
+	noVenue := triesVenue(pod) && (w.outage || w.cannotSell(pod))
+	if crashes(pod) || noVenue || raises && strings.Contains(pod.Spec.String(), plantest.PodIP) {
 		w.failTrial("broken")
 		return
 	}
@@ -401,6 +438,12 @@ func (w *walk) speak(phase v1alpha1.Phase) {
 	r.Phase = phase
 	r.ReduceOnly = commands.ReduceOnly
 	r.Position.Quantity = cmp.Or(w.positions[ledger], "0")
+	switch {
+	case w.outage && runsLive(pod):
+		r.Problems = []v1alpha1.Problem{{Code: "VenueUnavailable", Since: r.Time()}}
+	case w.cannotSell(pod):
+		r.Problems = []v1alpha1.Problem{{Code: "ExitPending", Since: r.Time()}}
+	}
 	w.report(r)
 	w.ticked = true
 	w.reported = w.clock.Now()

@@ -32,9 +32,12 @@ import (
 //  2. While edited limits or specs are not in force, the agent buys nothing, and is not UpToDate.
 //  3. The approved template has its ConfigMaps, unless a user deleted one that the spec no longer gives.
 //  4. Once the user has corrected everything, the agent becomes Ready, and nothing is left over.
-//  5. A new version waits a day for a sole guard, however long an edit was held before.
+//  5. A new version waits a day for a sole guard that can sell, however long an edit was held before.
 //  6. A rejected write that the next pod does not need holds up no edit and no new version.
 //  7. No pod is tried or replaced while the daemon's NetworkPolicy is missing.
+//  8. No new version passes its trial for a Live daemon in an outage of the exchange. None begins
+//     during a hold, unless the daemon can't guard its position.
+//  9. A holder that can't sell gets a version that can, without a sale, and in spite of a hold.
 //
 // The first word of a walk names the agent, and each further word an event. After an event the operator
 // reconciles until it has nothing to do. With the suffix /0 or /1, it reconciles only that often.
@@ -71,6 +74,11 @@ var walkEvents = map[string]func(*walk){
 	"rollback":    func(w *walk) { w.install(testImage) },
 	"restart":     func(w *walk) { w.upgradeOperator(w.r.Settings.Image) },
 	"lose-status": (*walk).loseStatus,
+	"hold":        func(w *walk) { w.annotate(v1alpha1.AnnotationHoldUpgrades, "true") },
+	"unhold":      func(w *walk) { w.annotate(v1alpha1.AnnotationHoldUpgrades, "") },
+	"cannot-sell": (*walk).breakImage,
+	"outage":      func(w *walk) { w.setOutage(true) },
+	"outage-ends": func(w *walk) { w.setOutage(false) },
 
 	"pods":    (*walk).runPods,
 	"trial":   (*walk).runTrial,
@@ -133,6 +141,9 @@ func TestRolloutWalksThatOnceFailed(t *testing.T) {
 		"paper good-script/0 upgrade/0 tighten drain pods",
 		"live refuse-budget refuse-service buy delete-network tighten trial pods",
 		"live refuse-policy delete-network tighten trial pods",
+		"live buy hold cannot-sell",
+		"live buy outage upgrade trial wait trial outage-ends trial pods",
+		"live hold upgrade trial pods days evict pods tighten trial pods",
 	} {
 		t.Run(events, func(t *testing.T) {
 			t.Parallel()
@@ -182,7 +193,9 @@ func playWalk(t *testing.T, events string) {
 	agent, rest, _ := strings.Cut(events, " ")
 	w := newWalk(t, agent)
 	w.play(rest)
-	w.play("fix/0 valid/0 allowed/0 resume/0 upgrade/0 sell/0 admit-policy/0 good-script")
+	w.play("fix/0 valid/0 allowed/0 resume/0 upgrade/0 outage-ends/0 admit-policy/0")
+	w.checkRescue()
+	w.play("unhold/0 sell/0 good-script")
 	var left string
 	for range 8 {
 		w.play("trial trial pods pods")
@@ -199,6 +212,22 @@ func playWalk(t *testing.T, events string) {
 		w.play("wait")
 	}
 	w.fail("everything is corrected, but " + left)
+}
+
+// checkRescue checks the ninth promise, unless an edit or a rejected write is in the way.
+func (w *walk) checkRescue() {
+	trapped := func() bool {
+		pod := w.daemon()
+		return pod != nil && w.cannotSell(pod) && w.positions[pod.Annotations[desired.AnnotationLedger]] != "" &&
+			w.resource().Spec.Mode == v1alpha1.ModeLive && !w.resource().Spec.Suspend
+	}
+	if !trapped() || len(w.refused) > 0 || w.approved.Script != "" {
+		return
+	}
+	w.play("pods wait trial pods trial pods wait trial pods trial pods")
+	if trapped() {
+		w.fail("a holder that can't sell keeps its version")
+	}
 }
 
 // hasLatestPod reports whether the daemon runs with the operator's image and the latest stop-loss.
@@ -239,7 +268,7 @@ func (w *walk) fail(promise string) {
 	w.t.Fatalf("%s\nrepeat it with -run 'TestRolloutWalks$' -walk '%s'", promise, strings.Join(w.played, " "))
 }
 
-// reconcile runs one reconcile, checks promises 1, 2, 5 and 7, and reports whether the operator wrote anything.
+// reconcile runs one reconcile, checks promises 1, 2, 5, 7 and 8, and reports whether the operator wrote anything.
 func (w *walk) reconcile() (wrote bool) {
 	before := w.snapshot()
 	w.r.Allowed.TauClaims = []string{w.ns + "/tau"}
@@ -262,6 +291,7 @@ func (w *walk) reconcile() (wrote bool) {
 	}
 	w.checkLimits(before.pod)
 	w.checkWait(before)
+	w.checkHoldAndOutage(before, writes)
 	return len(writes) > 0
 }
 
@@ -332,8 +362,28 @@ func (w *walk) checkWait(before snapshot) {
 	s := w.resource().Status
 	guards := w.daemon() != nil && s.Mode == v1alpha1.ModeLive && s.Position != nil && s.Position.Quantity == "2"
 	begins := before.phase == "" && s.Rollout.Phase != ""
+	guards = guards && !w.cannotSell(w.daemon()) && !w.outage
 	if guards && begins && before.pod.DeletionTimestamp == nil && w.clock.Since(w.outdatedSince) < plan.LongestWait {
 		w.fail("a sole guard is upgraded before it has waited a day")
+	}
+}
+
+// checkHoldAndOutage checks the eighth promise.
+func (w *walk) checkHoldAndOutage(before snapshot, writes []string) {
+	td := w.resource()
+	pod := w.daemon()
+	if before.phase != "" || pod == nil || !w.reportsFrom(pod) {
+		return
+	}
+	live := td.Status.Mode == v1alpha1.ModeLive
+	trial := w.trialPod()
+	triesVersion := trial != nil && slices.Contains(writes, "create Pod") && !td.Status.Rollout.WantedSince.IsZero()
+	if live && w.outage && triesVersion && !triesVenue(trial) {
+		w.fail("the trial of a new version would pass in an outage")
+	}
+	trapped := live && plan.ShowsPosition(td) && (w.outage || w.cannotSell(pod))
+	if td.Annotations[v1alpha1.AnnotationHoldUpgrades] != "" && td.Status.Rollout.Phase != "" && !trapped {
+		w.fail("a new version begins during a hold")
 	}
 }
 

@@ -33,8 +33,8 @@ func (u *rolloutSlots) release(key types.NamespacedName) {
 func (r *TauDaemonReconciler) observeRolloutSlot(ctx context.Context, o *plan.Observed) error {
 	key := client.ObjectKeyFromObject(o.TauDaemon)
 	switch {
-	case o.Frozen():
-		r.slots.release(key) // it cannot use a slot, and must not block others
+	case o.Frozen(), o.NeedsRescue():
+		r.slots.release(key) // it cannot use a slot or needs none, and must not block others
 		return nil
 	case o.Memory.Pruned != "" && o.NewVersion():
 		r.slots.release(key)

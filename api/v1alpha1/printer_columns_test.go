@@ -70,9 +70,11 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 		},
 		Quarantine: &v1alpha1.QuarantineStatus{Incident: "q7", Reason: "NoVerdict", Release: "Auto", SinceTick: 7},
 		Daemon: &v1alpha1.DaemonStatus{
-			Epoch:      3,
-			Node:       "node-1",
-			ReportTime: &metav1.Time{Time: time.Now().AddDate(0, 0, -30)},
+			Epoch:        3,
+			Node:         "node-1",
+			Version:      "v1.0.0",
+			ChartVersion: "v1.1.0",
+			ReportTime:   &metav1.Time{Time: time.Now().AddDate(0, 0, -30)},
 		},
 	}
 	if err := c.Status().Update(context.Background(), td); err != nil {
@@ -104,14 +106,15 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 			}
 		})
 	}
-	t.Run("wide adds ready, the money, the node and the quarantine", func(t *testing.T) {
+	t.Run("wide adds ready, the money, the node, the quarantine and the versions", func(t *testing.T) {
 		rows := get(t, "td", "-o", "wide")
-		wide := append(slices.Clone(headings), "READY", "PNL", "TODAY", "LEFT", "NODE", "QUARANTINE", "NOTE")
+		wide := append(slices.Clone(headings), "READY", "PNL", "TODAY", "LEFT", "NODE", "QUARANTINE",
+			"VERSION", "CHART", "UPDATE", "NOTE")
 		if found := rows[0]; !slices.Equal(found, wide) {
 			t.Errorf("expected %q, found %q", wide, found)
 		}
 		found := rows[1][len(headings):]
-		expect := []string{"True", "-28.38", "-12.4", "11.5", "node-1", "NoVerdict"}
+		expect := []string{"True", "-28.38", "-12.4", "11.5", "node-1", "NoVerdict", "v1.0.0", "v1.1.0"}
 		if !slices.Equal(found, expect) {
 			t.Errorf("expected %q, found %q", expect, found)
 		}

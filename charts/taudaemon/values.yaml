@@ -106,7 +106,7 @@ monitoring:
 env: []
 
 # A ConfigMap in the release's namespace. Agents trust the certificates in its key ca.crt as well as
-# the public ones. The operator reads it when it starts.
+# the public ones. A change of the certificates restarts nothing.
 agentCA: ""
 
 # Cloud roles for the ledgers' archives, by namespace: {trading: {url: "s3://ledgers/trading",

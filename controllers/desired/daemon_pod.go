@@ -83,6 +83,9 @@ func buildTemplate(
 		Archive:   td.Spec.Ledger.Archive.SecretRef.Name,
 		Needs:     podNeeds(spec),
 	}
+	if settings.HasCA {
+		t.CA = CAName(td.Name)
+	}
 	if a.Strategy != nil {
 		digest, err := Digest([]any{a.Strategy, a.podLabels})
 		if err != nil {
@@ -266,7 +269,7 @@ func volumes(
 	if len(secrets) > 0 {
 		all = append(all, secrets.volume())
 	}
-	return slices.Concat(all, certificatesVolumes(td, settings, configMap))
+	return slices.Concat(all, certificatesVolumes(td, settings))
 }
 
 func fieldEnv(name, path string) *applycore.EnvVarApplyConfiguration {

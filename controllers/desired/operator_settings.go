@@ -26,8 +26,9 @@ type Settings struct {
 	Proxy []v1alpha1.EnvVar
 	// ArchiveRoles are the cloud roles of the archives.
 	ArchiveRoles ArchiveRoles
-	// CABundle holds PEM certificates that agents trust in addition to the public roots.
-	CABundle string
+	// HasCA: agents trust the certificates of BuildCA in addition to the public roots. The certificates
+	// are no part of a template, so renewing them restarts nothing.
+	HasCA bool
 	// PlatformUser: the cluster assigns the user and groups of a pod, as OpenShift does.
 	PlatformUser bool
 	// RequirePolicy: a Live daemon buys nothing while its namespace has no RiskPolicy.
@@ -56,9 +57,22 @@ const EnvCertificates = "TAUD_CA_DIR"
 const (
 	certificatesDir    = "/etc/taud-ca"
 	certificatesVolume = "certificates"
-	// operatorsFile holds Settings.CABundle in the agent's ConfigMap.
+	// operatorsFile is the key in the ConfigMap of BuildCA.
 	operatorsFile = "operator-ca.pem"
 )
+
+// CAName returns the name of the ConfigMap with the operator's certificates.
+func CAName(name string) string { return ChildName(name) + "-ca" }
+
+// BuildCA returns the ConfigMap with the operator's certificates, which are in PEM. It is the only
+// ConfigMap that changes in place. The kubelet passes the change on to the running pod, and the daemon
+// reads the files again when it meets a certificate that it does not trust.
+func BuildCA(td *v1alpha1.TauDaemon, certificates string) *applycore.ConfigMapApplyConfiguration {
+	return applycore.ConfigMap(CAName(td.Name), td.Namespace).
+		WithLabels(Labels(td.Name)).
+		WithOwnerReferences(owner(td)).
+		WithData(map[string]string{operatorsFile: certificates})
+}
 
 // errOpenPod: with their own proxy or CA, an editor of a TauDaemon could intercept requests that
 // carry the pod's credentials.
@@ -97,7 +111,7 @@ func mountSettings(c *applycore.ContainerApplyConfiguration, td *v1alpha1.TauDae
 	for _, v := range slices.Concat(settings.Proxy, td.Spec.Pod.Env) {
 		variables[v.Name] = v.Value
 	}
-	if settings.CABundle != "" || td.Spec.Pod.CABundleRef != nil {
+	if settings.HasCA || td.Spec.Pod.CABundleRef != nil {
 		variables[EnvCertificates] = certificatesDir
 		c.WithVolumeMounts(applycore.VolumeMount().WithName(certificatesVolume).WithMountPath(certificatesDir).
 			WithReadOnly(true))
@@ -110,15 +124,13 @@ func mountSettings(c *applycore.ContainerApplyConfiguration, td *v1alpha1.TauDae
 	}
 }
 
-// certificatesVolumes returns the volume with the operator's certificates, which are in the agent's
-// ConfigMap, and with those that the spec names.
-func certificatesVolumes(
-	td *v1alpha1.TauDaemon, settings *Settings, configMap string,
-) []*applycore.VolumeApplyConfiguration {
+// certificatesVolumes returns the volume with the operator's certificates, and with those that the spec names.
+func certificatesVolumes(td *v1alpha1.TauDaemon, settings *Settings) []*applycore.VolumeApplyConfiguration {
 	files := applycore.ProjectedVolumeSource().WithDefaultMode(0o444)
-	if settings.CABundle != "" {
+	if settings.HasCA {
 		files.WithSources(applycore.VolumeProjection().WithConfigMap(applycore.ConfigMapProjection().
-			WithName(configMap).WithItems(applycore.KeyToPath().WithKey(operatorsFile).WithPath(operatorsFile))))
+			WithName(CAName(td.Name)).
+			WithItems(applycore.KeyToPath().WithKey(operatorsFile).WithPath(operatorsFile))))
 	}
 	if ref := td.Spec.Pod.CABundleRef; ref != nil {
 		files.WithSources(applycore.VolumeProjection().WithConfigMap(applycore.ConfigMapProjection().

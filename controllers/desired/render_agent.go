@@ -59,9 +59,6 @@ func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string, 
 		return nil, err
 	}
 	data[configFile] = string(manifest)
-	if settings.CABundle != "" {
-		data[operatorsFile] = settings.CABundle
-	}
 	a := &Agent{
 		ConfigMap: buildConfigMap(td, ChildName(td.Name), data, nil),
 		podLabels: settings.PodLabels.Resolve(td.Spec.Pod.Labels),

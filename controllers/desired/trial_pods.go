@@ -39,6 +39,9 @@ type TrialChecks struct {
 	Prices bool
 	// Sources requires the price sources to agree with the venue's own price.
 	Sources bool
+	// Venue requires the venue to serve the account, and to accept a test sell of Position unless that is "".
+	Venue    bool
+	Position string
 	// StrategyIP is the address of the strategy's trial pod, which must answer one test call.
 	StrategyIP string
 	// URL requires a response from the strategy's URL.
@@ -69,6 +72,7 @@ func (t TrialChecks) addTo(c *corev1.Container) {
 		}
 	}
 	add(agentspec.TrySources, t.Sources)
+	add(agentspec.TryVenue, t.Venue)
 	add(agentspec.TryProgram, t.StrategyIP != "")
 	add(agentspec.TryURL, t.URL)
 	add(agentspec.TryCandles, t.Candles)
@@ -77,6 +81,9 @@ func (t TrialChecks) addTo(c *corev1.Container) {
 	c.Env = append(c.Env, corev1.EnvVar{Name: agentspec.EnvTrialChecks, Value: strings.Join(parts, ",")})
 	if t.EarlierURL != "" {
 		c.Env = append(c.Env, corev1.EnvVar{Name: agentspec.EnvTrialEarlierURL, Value: literal(t.EarlierURL)})
+	}
+	if t.Position != "" {
+		c.Env = append(c.Env, corev1.EnvVar{Name: agentspec.EnvTrialPosition, Value: literal(t.Position)})
 	}
 	host := t.StrategyIP
 	if strings.Contains(host, ":") { // IPv6

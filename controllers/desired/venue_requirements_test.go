@@ -267,7 +267,7 @@ func TestPlatformMayChooseTheUser(t *testing.T) {
 }
 
 func TestOperatorsProxyAndCertificatesReachEveryAgent(t *testing.T) {
-	operators := desired.Settings{Image: "a", CABundle: "-----BEGIN",
+	operators := desired.Settings{Image: "a", HasCA: true,
 		Proxy: []v1alpha1.EnvVar{{Name: "HTTPS_PROXY", Value: "http://proxy.test:3128"}}}
 	agent, err := desired.Render(fromSample(t, onKraken), operators, tauSpecs, "")
 	if err != nil {
@@ -280,8 +280,8 @@ func TestOperatorsProxyAndCertificatesReachEveryAgent(t *testing.T) {
 		}
 	}
 	if variables["HTTPS_PROXY"] != "http://proxy.test:3128" || variables[desired.EnvCertificates] == "" ||
-		agent.ConfigMap.Data["operator-ca.pem"] != "-----BEGIN" {
-		t.Errorf("found %v and the files %v", variables, keys(agent.ConfigMap.Data))
+		agent.Template.CA == "" {
+		t.Errorf("expected the proxy and a CA, found %v and the ConfigMap %q", variables, agent.Template.CA)
 	}
 	if !strings.Contains(agent.Addresses(), "proxy.test:3128") {
 		t.Error("expected the proxy among the addresses that the network policy allows, found none")

@@ -8,7 +8,8 @@ import (
 
 // This file decides which agents delay node drains and new daemon versions. Only a sole guard does,
 // using a PodDisruptionBudget for drains. No position is sold for a drain or an upgrade, so the
-// operator need not detect drains.
+// operator need not detect drains. A daemon that has long been unable to sell gets no budget, because the
+// drain would wait for a sale that may need another node.
 
 // SoleGuard returns why the daemon may be all that guards a Live position, or "". A position that is
 // unknown counts as held, and an exchange stop counts only while a current report shows it placed.

@@ -11,8 +11,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/clip"
 )
 
-// This file times the daemon's problems on the operator's clock. Only the status reads the result,
-// so no problem causes a sale or a restart.
+// This file times the daemon's problems on the operator's clock. Only the status and the
+// PodDisruptionBudget depend on the result, so no timer causes a sale or a restart.
 //
 //  1. A problem lasts if it is still reported v1alpha1.ProblemGrace after it began.
 //  2. It is forgotten after an absence of Recovery, so a short success does not restart its clock.
@@ -78,7 +78,9 @@ func (o *Observed) trackProblems() []Tracked {
 		if r.Problem(t.Code) != nil {
 			continue
 		}
-		if t.wouldBeListedIn(r) {
+		if t.mayOutlastRestart(r) {
+			t.absentSince = time.Time{}
+		} else if t.wouldBeListedIn(r) {
 			t.absentSince = since(t.absentSince, o.Now, true)
 			if o.Now.Sub(t.absentSince) >= Recovery {
 				continue
@@ -128,6 +130,14 @@ func (o *Observed) problemStart(age time.Duration) time.Time {
 		age = min(age, podAge)
 	}
 	return o.Now.Add(-max(age, 0)).Truncate(time.Second)
+}
+
+// mayOutlastRestart reports whether a restarted daemon, which sent r, has yet to rule the problem out. It
+// checks its venue only a while after its first tick, and lists an outage only once that has lasted.
+func (t *Tracked) mayOutlastRestart(r *v1alpha1.Report) bool {
+	// A daemon does not probe while its start or a sale is stuck. It then lists that problem.
+	unchecked := r.Probing && preventsExit(t.Problem) && !slices.ContainsFunc(r.Problems, preventsExit)
+	return r.BootID != t.bootID && (unchecked || slices.Contains(r.Suspected, t.Code))
 }
 
 // wouldBeListedIn reports whether the daemon that sent r has had the chance to find the problem.

@@ -23,6 +23,7 @@ import (
 //  3. After a failure, the next attempt gets new pods, with a back-off. A pod that is only late counts as
 //     failed, but it stays while it can still pass.
 //  4. The trial of a new version needs a rollout slot. A failure gives up the slot and the pods.
+//     rescue.go has the exception.
 
 const (
 	// RejectionRetry is the first delay before the failed trial of an edit is repeated, and the delay before
@@ -51,7 +52,7 @@ func (t *Trial) fail(o *Observed, cause string) {
 		return // this attempt has been counted
 	}
 	delay := RejectionRetry
-	if o.NewVersion() {
+	if o.NewVersion() && !o.NeedsRescue() {
 		delay = NewVersionRetry
 	}
 	for n := t.Failures; n > 0 && delay < LongestRetry; n-- {
@@ -69,10 +70,12 @@ func (t *Trial) FirstAttempt() bool { return t.Digest != "" && t.LastFailure == 
 
 // StoredTrial returns the trial in the status, or zero if its template is approved or no longer wanted. A
 // trial stays on record while something else interrupts it, such as an invalid spec or a sole guard.
+// But a failure in an outage says nothing about the time after it, and no earlier failure may delay a rescue.
 func (o *Observed) StoredTrial() *Trial {
 	stored := o.TauDaemon.Status.Rollout.Trial
 	superseded := o.Wanted != nil && o.Wanted.Template.Digest != stored.Digest
-	if superseded || o.Applied != nil && o.Applied.Digest == stored.Digest {
+	otherChecks := (stored.Cures == "") != (o.mustCure() == "")
+	if superseded || otherChecks || o.Applied != nil && o.Applied.Digest == stored.Digest {
 		return &Trial{}
 	}
 	return &Trial{TrialStatus: stored}
@@ -101,10 +104,11 @@ func decideTrial(o *Observed, p *Plan) *Cause {
 	}
 	t := o.StoredTrial()
 	t.Digest = o.Wanted.Template.Digest
+	t.Cures = o.mustCure()
 	if o.NoSlot != nil && t.FirstAttempt() {
 		return o.NoSlot
 	}
-	if o.NoSlot == nil && t.advance(o) {
+	if o.NoSlot == nil && t.advance(o) && !o.awaitsConfirmation() {
 		p.Trial.Keep = t.Keep // the pods are the only proof until the template is approved
 		return nil
 	}
@@ -232,6 +236,9 @@ func (o *Observed) describeTrialFailure(pod *corev1.Pod) string {
 
 // trialProblem returns the reason and the message of UpToDate while the wanted template waits for a trial.
 func (o *Observed) trialProblem(t *Trial) *Cause {
+	if t.Cures != "" {
+		return cureProblem(t)
+	}
 	problem := &Cause{v1alpha1.ReasonOnTrial, "the new configuration is being tried in a separate pod. " +
 		"Until it has passed, the agent keeps its earlier configuration and buys nothing"}
 	if t.LastFailure != "" {
@@ -278,6 +285,7 @@ func (o *Observed) TrialChecks(approved *v1alpha1.TauDaemonSpec) desired.TrialCh
 	otherPod := otherImage || !o.Edited() || o.PodEdited()
 	r := o.ReportState.Current()
 	checks.Prices = checks.Sources || otherPod && r != nil && r.OracleFresh
+	o.requireCure(&checks)
 	strategy := o.TrialPod(desired.StrategyTrialName(o.TauDaemon.Name))
 	if strategy != nil && o.hasWanted(strategy) && o.programEdited() {
 		checks.StrategyIP = strategy.Status.PodIP

@@ -82,9 +82,10 @@ func notStarted(v view) (string, string, bool) {
 	return v1alpha1.ReasonWaitingForPod, message, v.p.Replicas > 0 && v.o.ReportState.Report == nil
 }
 
-// onTrial: the wanted template is on its first trial.
+// onTrial: the wanted template is on its first trial. A trial that must cure a problem leaves the state to
+// that problem, so that an exchange's maintenance fails no sync.
 func onTrial(v view) (string, string, bool) {
-	if !v.p.Trial.FirstAttempt() {
+	if !v.p.Trial.FirstAttempt() || v.p.Trial.Cures != "" {
 		return "", "", false
 	}
 	return v1alpha1.ReasonOnTrial, v.p.Held.Message, true
@@ -92,7 +93,7 @@ func onTrial(v view) (string, string, bool) {
 
 // trialFailed: the wanted template has failed its trial, which is being repeated.
 func trialFailed(v view) (string, string, bool) {
-	if v.p.Trial.LastFailure == "" {
+	if v.p.Trial.LastFailure == "" || v.p.Trial.Cures != "" {
 		return "", "", false
 	}
 	return v1alpha1.ReasonTrialFailed, v.p.Held.Message, true

@@ -30,7 +30,7 @@ import (
 // This file holds the checks of the operator's trial pod, which tries a new configuration while the agent's
 // daemon keeps running. They use no ledger and no Lease, write nothing to the archive, and send no
 // notification. The venue is asked only for its public price, because a signed request would use up
-// a nonce of the running daemon.
+// a nonce of the running daemon. The exception is a daemon that can't sell anyway: see trial_pod_venue.go.
 
 const (
 	// trialPause is the time between two attempts of a check.
@@ -51,6 +51,8 @@ type TrialChecks struct {
 	Parts []string
 	// EarlierURL is the strategy's URL before the edit, or "".
 	EarlierURL string
+	// Position is the quantity that the agent holds, as a decimal, or "".
+	Position string
 	// Patience is how long a request that has failed is repeated.
 	Patience time.Duration
 }
@@ -122,6 +124,9 @@ func (s *Setup) attempts(checks TrialChecks, live venue.Venue) (all []trialAttem
 	if checks.needsQuorum() {
 		edited := &watch.EditedSources{Unconfirmed: true} // A mismatch stays if a later attempt gets no bid.
 		all = append(all, func(ctx context.Context) (bool, error) { return s.tryPrices(ctx, bidder, edited) })
+	}
+	if live != nil && checks.has(agentspec.TryVenue) {
+		all = append(all, func(ctx context.Context) (bool, error) { return tryVenue(ctx, live, checks.Position) })
 	}
 	switch own := &s.Config.Strategy; {
 	case own.Image != "" && checks.has(agentspec.TryProgram):

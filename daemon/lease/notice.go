@@ -101,6 +101,7 @@ func writeNotice(ctx context.Context, api API, notice func(*coordinationv1.Lease
 		return nil
 	}
 	r.Version = 1
+	r.DaemonVersion = daemonVersion
 	r.Epoch = epochOf(l)
 	text, err := encode(*r)
 	if err != nil {

@@ -77,18 +77,14 @@ func TestManagerAnswersItsProbesLeadsAndStopsInOrder(t *testing.T) {
 
 func TestAgentsGetTheOperatorsProxyAndCertificatesAndTheClustersUser(t *testing.T) {
 	t.Setenv("HTTPS_PROXY", "http://proxy.test:3128")
-	file := filepath.Join(t.TempDir(), "ca.crt")
-	if err := os.WriteFile(file, []byte("certificates"), 0o600); err != nil {
-		t.Fatal(err)
-	}
 	kind := schema.GroupVersionKind{Group: "security.openshift.io", Version: "v1", Kind: "SecurityContextConstraints"}
 	cluster := meta.NewDefaultRESTMapper([]schema.GroupVersion{kind.GroupVersion()})
-	s, err := agentSettings(cluster, options{image: "taud:1", agentCAFile: file})
+	s, err := agentSettings(cluster, options{image: "taud:1", agentCAFile: "ca.crt"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !slices.Contains(s.Proxy, v1alpha1.EnvVar{Name: "HTTPS_PROXY", Value: "http://proxy.test:3128"}) ||
-		s.CABundle != "certificates" {
+		!s.HasCA {
 		t.Errorf("expected the operator's proxy and certificates, found %+v", s)
 	}
 	if s.PlatformUser {
@@ -121,22 +117,6 @@ func TestBadFlagsAreRefusedBeforeAnythingStarts(t *testing.T) {
 				t.Errorf("expected an error about %s, found %v", test.want, err)
 			}
 		})
-	}
-}
-
-func TestRotatedAgentCAFailsTheLivenessCheck(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "ca.crt")
-	check := unchanged(file, "old")
-	if err := check(nil); err != nil {
-		t.Errorf("without a file: expected no error, found %v", err)
-	}
-	for text, alive := range map[string]bool{"old": true, "new": false} {
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if err := check(nil); (err == nil) != alive {
-			t.Errorf("the %s CA: expected alive to be %t, found %v", text, alive, err)
-		}
 	}
 }
 

@@ -52,6 +52,7 @@ func runTrial(ctx context.Context, a *cli.AgentFlags, skipPrices bool) error {
 		Prices:     !skipPrices,
 		Parts:      strings.Split(os.Getenv(agentspec.EnvTrialChecks), ","),
 		EarlierURL: os.Getenv(agentspec.EnvTrialEarlierURL),
+		Position:   os.Getenv(agentspec.EnvTrialPosition),
 		Patience:   trialPatience,
 	})
 }

@@ -16,10 +16,15 @@ const EnvTrialChecks = "TAUD_TRIAL_CHECKS"
 // EnvTrialEarlierURL is the variable with the strategy's URL before the edit, if there was one.
 const EnvTrialEarlierURL = "TAUD_TRIAL_EARLIER_URL"
 
+// EnvTrialPosition is the variable with the quantity that TryVenue tests a sell of, if any is held.
+const EnvTrialPosition = "TAUD_TRIAL_POSITION"
+
 // These are the parts in EnvTrialChecks. With TrySources, the price sources are compared with the
-// venue. With TryProgram, EnvStrategyAddress is that of the strategy's trial pod.
+// venue. With TryProgram, EnvStrategyAddress is that of the strategy's trial pod. With TryVenue, the
+// venue must serve what a sale needs.
 const (
 	TrySources       = "sources"
+	TryVenue         = "venue"
 	TryProgram       = "program"
 	TryURL           = "url"
 	TryCandles       = "candles"

@@ -65,7 +65,8 @@ func NewTransport() *Transport {
 const CountryNotServed = "the exchange does not serve the country of this IP address (see taud init --venue)"
 
 // ErrCertificate is the Cause of a failed verification of a server's certificate.
-var ErrCertificate = errors.New("the host's certificate is not trusted; a private CA belongs in " + EnvCADir)
+var ErrCertificate = errors.New("the host's certificate is not trusted; a private CA belongs in the chart's " +
+	"agentCA, or without Kubernetes in " + EnvCADir)
 
 // RedirectError is why a client does not follow a redirect.
 type RedirectError string

@@ -83,6 +83,8 @@ func TestUpgrades(t *testing.T) {
 	}, nil)
 	t.Run("a fleet", aFleetIsUpgradedWithoutASale)
 	t.Run("new rules and back", aHolderGoesThroughNewRulesAndBack)
+	t.Run("a renewed CA", aRenewedCARestartsNothing)
+	t.Run("a holder that cannot sell", aHolderThatCannotSellGetsTheFix)
 	t.Run("a mistyped tag", aMistypedTagReplacesNoneOfFiftyAgents)
 }
 

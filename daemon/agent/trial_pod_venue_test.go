@@ -1,0 +1,80 @@
+package agent
+
+import (
+	"context"
+	"fmt"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+func TestTrialOfTheVenuePassesOnlyIfTheExchangeWouldSell(t *testing.T) {
+	t.Parallel()
+	type exchange = *krakentest.Server
+	for name, c := range map[string]struct {
+		given func(exchange)
+		want  string
+	}{
+		"it works":      {func(exchange) {}, "<nil>"},
+		"maintenance":   {func(s exchange) { s.SetStatus("maintenance") }, "is unavailable"},
+		"no balances":   {func(s exchange) { s.Refuse(krakentest.Balances) }, "is unavailable"},
+		"no test sells": {func(s exchange) { s.Refuse(krakentest.Validations) }, "a test sell has failed"},
+		"a wrong key": {func(s exchange) {
+			s.Fail(krakentest.Fault{Method: "BalanceEx", Times: -1, Errors: []string{"EAPI:Invalid key"}})
+		}, "refuses its requests"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := krakentest.New(krakentest.Options{
+				Key: name, Secret: "c2VjcmV0", Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD",
+				LotDecimals: 8, PairDecimals: 2, Balances: map[string]fixed.Value{"XETH": 2 * fixed.One},
+			})
+			level := []krakentest.Level{{Price: 100 * fixed.One, Qty: 1000 * fixed.One}}
+			s.SetBook(level, level)
+			c.given(s)
+			server := httptest.NewServer(s)
+			defer server.Close()
+			dir := folder(t, configtest.Live, "market: ETH/USD", "oracle: {exchanges: [Kraken]}",
+				fmt.Sprintf("venue: {kraken: {url: %q, secretRef: {name: secret}}}", server.URL))
+			put(t, secretOf(dir), "api-key", name)
+			put(t, secretOf(dir), "private-key", "c2VjcmV0")
+			put(t, secretOf(dir), "allowed-hosts", "127.0.0.1")
+			setup, err := load(dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			expectMatch(t, setup.Trial(t.Context(), TrialChecks{Parts: []string{"venue"}, Position: "2"}), c.want)
+			if orders := s.Orders(); len(orders) > 0 {
+				t.Errorf("want no order, got %+v", orders)
+			}
+		})
+	}
+}
+
+// obstructedChain is a chain whose wallet has the same obstacles at each reading.
+type obstructedChain struct {
+	venue.Chain
+	found venue.Obstacles
+}
+
+func (obstructedChain) Follow(func() core.ChainState, func() bool) {}
+func (obstructedChain) CheckWallet(context.Context, fixed.Value)   {}
+func (c obstructedChain) Obstacles(fixed.Value) venue.Obstacles    { return c.found }
+
+func TestTrialOfAWalletFailsInAnOutageOfTheChain(t *testing.T) {
+	for found, want := range map[venue.Obstacles]string{
+		{}:                               "<nil>",
+		{Coins: "the wallet holds 0"}:    "<nil>",
+		{Node: "no block", Unread: true}: "no block",
+		{Unread: true}:                   "can't be read",
+		{GasPrice: "gas costs 900 gwei"}: "900 gwei",
+		{Revert: "the token is paused"}:  "paused",
+	} {
+		expectMatch(t, tryWallet(t.Context(), obstructedChain{found: found}, fixed.One), want)
+	}
+}
