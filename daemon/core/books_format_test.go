@@ -13,7 +13,7 @@ import (
 )
 
 // notInTheBooks are the fields of State that start again under another logic version, or that follow
-// from the boot record. docs/kubernetes/disruptions.md names what a user can notice.
+// from the boot record. docs/kubernetes/upgrades.md names what a user can notice.
 var notInTheBooks = []string{
 	"SellTried", "Refusals", "Resolved", "Foreign",
 	"StopTerms", "Signal", "Request", "Config", "Specs", "ExitRule", "ExitMS",
