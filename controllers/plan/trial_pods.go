@@ -151,9 +151,11 @@ func (t *Trial) advance(o *Observed) (passed bool) {
 
 // trialNames returns the names of the pods that must pass, in order. A strategy that has not changed needs
 // no trial, so an edit of a limit neither waits for a second GPU, nor for a strategy that is broken already.
+// A rescue waits for no strategy, because the daemon guards its position without one.
 func (o *Observed) trialNames() (names []string) {
 	strategy := o.Wanted.Template.Strategy
-	if strategy != "" && (o.Applied == nil || o.Applied.Strategy != strategy || o.programEdited()) {
+	changed := o.Applied == nil || o.Applied.Strategy != strategy || o.programEdited()
+	if strategy != "" && changed && !o.NeedsRescue() {
 		names = append(names, desired.StrategyTrialName(o.TauDaemon.Name))
 	}
 	return append(names, desired.DaemonTrialName(o.TauDaemon.Name))

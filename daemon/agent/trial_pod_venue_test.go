@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -30,8 +31,9 @@ func TestTrialOfTheVenuePassesOnlyIfTheExchangeWouldSell(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			key := strings.ReplaceAll(name, " ", "-")
 			s := krakentest.New(krakentest.Options{
-				Key: name, Secret: "c2VjcmV0", Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD",
+				Key: key, Secret: "c2VjcmV0", Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD",
 				LotDecimals: 8, PairDecimals: 2, Balances: map[string]fixed.Value{"XETH": 2 * fixed.One},
 			})
 			level := []krakentest.Level{{Price: 100 * fixed.One, Qty: 1000 * fixed.One}}
@@ -39,9 +41,10 @@ func TestTrialOfTheVenuePassesOnlyIfTheExchangeWouldSell(t *testing.T) {
 			c.given(s)
 			server := httptest.NewServer(s)
 			defer server.Close()
-			dir := folder(t, configtest.Live, "market: ETH/USD", "oracle: {exchanges: [Kraken]}",
+			dir := folder(t, configtest.Live, "market: ETH/USD",
+				fmt.Sprintf("oracle: {sources: [{name: a, http: {url: %q, price: $.p}}]}", nobodyListens),
 				fmt.Sprintf("venue: {kraken: {url: %q, secretRef: {name: secret}}}", server.URL))
-			put(t, secretOf(dir), "api-key", name)
+			put(t, secretOf(dir), "api-key", key)
 			put(t, secretOf(dir), "private-key", "c2VjcmV0")
 			put(t, secretOf(dir), "allowed-hosts", "127.0.0.1")
 			setup, err := load(dir)

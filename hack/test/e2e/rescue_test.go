@@ -5,6 +5,7 @@ package e2e
 import (
 	"crypto/tls"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"os/exec"
@@ -56,7 +57,9 @@ func newProxied(t *testing.T, namespace string) *proxied {
 	d := openDesk(t, namespace)
 	p := &proxied{editor: &editor{desk: d, holder: &holder{market: d.open("sole", "ETH/USD"), name: "sole"}}}
 	p.url = "https://" + serve(t, "0", p.market, func(s *http.Server, l net.Listener) error {
-		s.SetKeepAlivesEnabled(false) // so that each request meets the latest certificate
+		// Each request must meet the latest certificate, and some handshakes are meant to fail.
+		s.SetKeepAlivesEnabled(false)
+		s.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)
 		s.TLSConfig = &tls.Config{
 			GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return p.serves.Load(), nil },
 		}
@@ -79,6 +82,7 @@ func (p *proxied) install(values string) {
 	apply(p.T, p.manifest(p.name, p.holder.edits()...))
 	p.skipTakeover(p.name)
 	p.before = p.await(p.name, "a position", p.guards)
+	p.orders = p.Orders()
 	p.pod = p.podUID("taud")
 }
 
@@ -135,7 +139,8 @@ func aRenewedCARestartsNothing(t *testing.T) {
 func aHolderThatCannotSellGetsTheFix(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	trusted, err := tls.LoadX509KeyPair(filepath.Join(root, "bin/exchange.crt"), filepath.Join(root, "bin/exchange.key"))
+	file := filepath.Join(root, "bin/exchange")
+	trusted, err := tls.LoadX509KeyPair(file+".crt", file+".key")
 	if err != nil {
 		t.Fatal(err)
 	}
