@@ -8,6 +8,7 @@ import (
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/sys/stored"
 )
 
 // AnnotationAnchors holds, on the volume claim, the Anchors of the volume's ledgers as JSON. A
@@ -23,6 +24,12 @@ type Anchor struct {
 
 // Anchors maps the folder of each ledger on a volume to its anchor.
 type Anchors map[string]Anchor
+
+// UnmarshalJSON refuses an anchor of a newer format, which this release might misread.
+func (a *Anchor) UnmarshalJSON(text []byte) error {
+	type plain Anchor
+	return stored.Unmarshal(text, (*plain)(a))
+}
 
 // EncodeAnchors returns the value of the annotation.
 func EncodeAnchors(a Anchors) (string, error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
@@ -42,7 +43,7 @@ func (d *daemon) heldEdit(active settings) error {
 // restored, so there may be a position, and the files that a sell needs are valid.
 func mayGuard(c *config.Config) bool {
 	// A folder that can't be read counts as having no ledger.
-	entries, _ := os.ReadDir(c.Paths.LedgerDir)
+	entries, _ := os.ReadDir(state.LedgerOf(c))
 	return (len(entries) > 0 || mayRestore(c)) && c.CheckFilesForExit() == nil
 }
 
@@ -64,14 +65,14 @@ func readSetupToGuard(c *config.Config, cause error) (*Setup, error) {
 // position does so only if it has run before. However often a supervisor
 // repeats the start, the owner is notified once.
 func AnnounceFailedStart(ctx context.Context, c *config.Config, shared *notify.Shared, log logr.Logger, err error) {
-	head, unreadable := replay.Head(c.Paths.LedgerDir) //nolint:contextcheck // a partial replay is of no use
+	head, unreadable := replay.Head(state.LedgerOf(c)) //nolint:contextcheck // a partial replay is of no use
 	flat := unreadable == nil && head.State.Position.Qty == 0 && head.State.Open == nil
 	if flat && head.State.Tick == 0 {
 		return
 	}
 	n := notify.New(ctx, c, shared, log)
 	defer n.Close() //nolint:contextcheck // It has a time limit of its own.
-	if unreadable == nil && !ledger.Provisional(c.Paths.LedgerDir) {
+	if unreadable == nil && !ledger.Provisional(state.LedgerOf(c)) {
 		n.Resume(&head.State, false)
 	}
 	n.Stopped(nil, &loop.HaltError{Reason: fault.HaltInvalidConfig, Err: err})

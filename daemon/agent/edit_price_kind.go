@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -29,10 +28,6 @@ import (
 //     does a pod that finds the other kind in its folder. The operator then corrects status.firstPrices,
 //     which gives the next pod another folder.
 
-// kindFromSources has the logic versions of 0.5.0 and 0.6.0, whose boot records show the kind of prices only by
-// their Sources. The first has no Prices, and the second calls recorded prices real.
-var kindFromSources = []int{23, 24}
-
 // pricesOf returns core.Boot.Prices for a configuration.
 func pricesOf(c *config.Config) v1alpha1.PriceKind {
 	if c.Mode != config.ModePaper {
@@ -46,12 +41,6 @@ func pricesOf(c *config.Config) v1alpha1.PriceKind {
 func OtherPrices(c *config.Config, last *core.Boot) v1alpha1.PriceKind {
 	now := pricesOf(c)
 	was := v1alpha1.PriceKind(last.Prices)
-	if slices.Contains(kindFromSources, last.LogicVersion) {
-		was = v1alpha1.PricesSimulated
-		if last.Sources != "" { // Only sources that are polled over a network have left a digest.
-			was = v1alpha1.PricesReal
-		}
-	}
 	if now == "" || was == now {
 		return ""
 	}

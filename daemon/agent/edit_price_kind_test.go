@@ -26,22 +26,13 @@ func TestOnlyAnEditChangesTheKindOfPrices(t *testing.T) {
 		{core.Boot{Prices: "real"}, polled + ", " + simulated, "real"},
 		{core.Boot{Prices: "real"}, recorded, "real"},
 		{core.Boot{Prices: "simulated"}, recorded, ""},
-		{core.Boot{LogicVersion: 24, Prices: "real"}, recorded, ""},
-		{core.Boot{LogicVersion: 24, Prices: "real"}, polled, "simulated"},
-		{core.Boot{LogicVersion: 24, Prices: "real", Sources: "digest"}, recorded, "real"},
 		{core.Boot{}, polled, ""},
-		{core.Boot{LogicVersion: 19}, polled, ""},
-		{core.Boot{LogicVersion: 23}, simulated, ""},
-		{core.Boot{LogicVersion: 23}, recorded, ""},
-		{core.Boot{LogicVersion: 23}, polled, "simulated"},
-		{core.Boot{LogicVersion: 23, Sources: "digest"}, polled, ""},
-		{core.Boot{LogicVersion: 23, Sources: "digest"}, simulated, "real"},
 	} {
 		cfg := configtest.New(t, config.Machine{}, configtest.Simulated,
 			"oracle: {minQuorum: null, sources: ["+c.sources+"]}")
 		if got := agent.OtherPrices(cfg, &c.last); got != c.want {
-			t.Errorf("version %d with the prices %q, and now %s: want %q, got %q",
-				c.last.LogicVersion, c.last.Prices, c.sources, c.want, got)
+			t.Errorf("the prices %q, and now %s: want %q, got %q",
+				c.last.Prices, c.sources, c.want, got)
 		}
 	}
 }

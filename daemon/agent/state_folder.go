@@ -36,8 +36,23 @@ func (f *stateFolder) id() string {
 	return f.agent.Daemon.ID
 }
 
-// occupy does nothing, because the Lease keeps other daemons away.
-func (inPod) occupy(*daemon, string) error { return nil }
+// occupy locks nothing, because the Lease keeps other daemons away.
+func (inPod) occupy(d *daemon, _ string) error {
+	if loose := state.LooseLedger(d.Config); loose != nil {
+		logging.Warn(d.log, loose.Text)
+	}
+	return d.moveLooseLedger()
+}
+
+// moveLooseLedger takes over the agent's ledger if that lies outside its folder.
+func (d *daemon) moveLooseLedger() error {
+	from, err := state.MoveLooseLedger(d.Config)
+	if from != "" {
+		logging.Warn(d.log, fmt.Sprintf("the agent's ledger has moved from %s to %s; update backups and scripts",
+			from, d.Config.Paths.LedgerDir))
+	}
+	return err
+}
 
 // occupy locks the agent's state folder, and records this daemon in it. It does nothing if this process
 // still holds the folder from an earlier run.
@@ -58,6 +73,12 @@ func (onHost) occupy(d *daemon, manifest string) error {
 		return err
 	}
 	f.agent = own
+	if err := d.moveLooseLedger(); err != nil {
+		return err
+	}
+	if err := own.CheckRecord(); err != nil { // It only helps to find a daemon, so it must not trap a position.
+		warnings = append(warnings, "the record of the last daemon is replaced: "+err.Error())
+	}
 	if rehearsal.Unfinished(own.Dir) {
 		warnings = append(warnings, rehearsal.Leftovers)
 	}

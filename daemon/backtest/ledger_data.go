@@ -88,19 +88,27 @@ func (x *ledgerIndex) take(rec *records.Record) error {
 	l.end = rec.Seq + 1
 	x.lastMS = rec.MS
 	x.known = x.known || rec.Seq == 0 || rec.Kind == ledger.KindSnapshot && rec.Boot() != nil
-	x.ordering = (rec.Kind == ledger.KindTick || rec.Kind == ledger.KindStep) && ordersSomething(rec)
+	ordering, err := ordersSomething(rec)
+	if err != nil {
+		return err
+	}
+	x.ordering = ordering
 	if rec.Kind != ledger.KindTick || !x.known || rec.Early && x.Rows == nil {
 		return nil
 	}
 	return x.addTick(rec)
 }
 
-func ordersSomething(rec *records.Record) bool {
+func ordersSomething(rec *records.Record) (bool, error) {
+	if rec.Kind != ledger.KindTick && rec.Kind != ledger.KindStep || !rec.HasBooks() {
+		return false, nil
+	}
 	var decided struct {
 		Act    *struct{}
 		Cancel string
 	}
-	return rec.HasBooks() && rec.Decode(&decided) == nil && (decided.Act != nil || decided.Cancel != "")
+	err := rec.Decode(&decided)
+	return decided.Act != nil || decided.Cancel != "", err
 }
 
 func (x *ledgerIndex) addTick(rec *records.Record) error {

@@ -9,6 +9,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/sys/stored"
 )
 
 // attestTime is the timeout for signing a report, so that a hung disk does not delay the renewal.
@@ -21,7 +22,7 @@ func WitnessedOn(l *coordinationv1.Lease) (w v1alpha1.Witnessed, err error) {
 	if !ok {
 		return w, nil
 	}
-	if err := json.Unmarshal([]byte(s), &w); err != nil {
+	if err := stored.Unmarshal([]byte(s), &w); err != nil {
 		return v1alpha1.Witnessed{}, fmt.Errorf("annotation %s: expected a witnessed head as JSON, found %.100q: %w",
 			v1alpha1.AnnotationWitnessed, s, err)
 	}

@@ -2,7 +2,6 @@ package strategy
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"io/fs"
 	"os"
@@ -13,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 	"github.com/taudaemon/taudaemon/daemon/sys/durable"
+	"github.com/taudaemon/taudaemon/daemon/sys/stored"
 )
 
 // This file persists proposals until a tick has consumed them, even across a restart. Their sender may
@@ -58,9 +58,11 @@ func (a *arrived) changesNothing() bool {
 func (i *Inbox) write(name string, all []savedProposal) error {
 	var text bytes.Buffer
 	for _, each := range all {
-		if err := json.NewEncoder(&text).Encode(each); err != nil {
+		line, err := stored.Marshal(each)
+		if err != nil {
 			return err
 		}
+		text.Write(append(line, '\n'))
 	}
 	path := filepath.Join(i.stateDir, name)
 	return bounded.Run(path, bounded.FileTime, func() error { // the loop waits for the inbox's lock
@@ -109,7 +111,7 @@ func readSaved(path string) (all []savedProposal, _ error) {
 	text, err := os.ReadFile(path)
 	for line := range bytes.Lines(text) {
 		var each savedProposal
-		if err := json.Unmarshal(line, &each); err != nil {
+		if err := stored.Unmarshal(line, &each); err != nil {
 			return nil, err
 		}
 		all = append(all, each)

@@ -2,7 +2,6 @@ package rehearsal
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/sys/stored"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -29,7 +29,7 @@ func Unfinished(dir string) bool {
 func (r *run) resume(ctx context.Context) error {
 	text, err := os.ReadFile(JournalIn(r.Dir))
 	if err == nil {
-		err = json.Unmarshal(text, &r.journal)
+		err = stored.Unmarshal(text, &r.journal)
 	}
 	if err == nil && (len(r.Orders) == 0 || r.Account != r.Key) {
 		err = errors.New("it has no order of this key and market")

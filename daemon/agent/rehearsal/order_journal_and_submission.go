@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/durable"
+	"github.com/taudaemon/taudaemon/daemon/sys/stored"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
@@ -55,7 +55,7 @@ type order struct {
 func JournalIn(dir string) string { return filepath.Join(dir, "rehearsal.json") }
 
 func (r *run) save() error {
-	text, err := json.MarshalIndent(r.journal, "", "  ")
+	text, err := stored.MarshalIndent(r.journal)
 	if err != nil {
 		return err
 	}

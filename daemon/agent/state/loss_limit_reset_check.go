@@ -19,7 +19,7 @@ import (
 // of the agents in its own file are no obstacle, because those still count.
 func CheckBudget(c *config.Config) error {
 	own := agentspec.IdentityOf(c.Resource)
-	if own.Mode != agentspec.Live || c.NewBudget == own.Path() || mayHoldLedger(c.Paths.LedgerDir) {
+	if own.Mode != agentspec.Live || c.NewBudget == own.Path() || mayHoldLedger(LedgerOf(c)) {
 		return nil
 	}
 	var losses []string

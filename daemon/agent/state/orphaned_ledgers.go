@@ -81,11 +81,16 @@ func (a *Agent) Holding() string {
 // strays, nor are the others that start with it.
 func CheckStrays(c *config.Config, starting ...agentspec.Identity) (warnings []string, err error) {
 	blocked := false
-	for _, s := range Strays(c.Paths.DataRoot, c.Paths.LedgerDir, slices.Concat(c.Portfolio, starting)...) {
+	starting = slices.Concat(c.Portfolio, starting)
+	strays := Strays(c.Paths.DataRoot, c.Paths.LedgerDir, starting...)
+	if loose := LooseLedger(c, starting...); loose != nil {
+		strays = append(strays, *loose)
+	}
+	for _, s := range strays {
 		warnings = append(warnings, s.Text)
 		blocked = blocked || s.blocks
 	}
-	if !blocked || mayHoldLedger(c.Paths.LedgerDir) {
+	if !blocked || mayHoldLedger(LedgerOf(c)) {
 		return warnings, nil
 	}
 	lines := append([]string{

@@ -2,7 +2,6 @@ package state
 
 import (
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -15,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/sys/durable"
+	"github.com/taudaemon/taudaemon/daemon/sys/stored"
 )
 
 const recordName = "agent.json"
@@ -57,6 +57,9 @@ type Daemon struct {
 // Find returns the agent with the name, mode and market in id, with its paths on machine m.
 func Find(m *config.Machine, id agentspec.Identity) *Agent {
 	dir, ledgerDir := m.Folders(id)
+	if l := findLoose(m.DataDir, ledgerDir); l != nil && l.fits(id) && !mayHoldLedger(ledgerDir) {
+		ledgerDir = l.dir // Its next start moves it.
+	}
 	return &Agent{Identity: id, Dir: dir, LedgerDir: ledgerDir, Daemon: readRecord(dir).Daemon}
 }
 
@@ -76,10 +79,20 @@ func Of(c *config.Config) *Agent {
 func readRecord(dir string) *Agent {
 	a := &Agent{Dir: dir}
 	text, err := os.ReadFile(filepath.Join(dir, recordName))
-	if err != nil || json.Unmarshal(text, a) != nil {
+	if err != nil || stored.Unmarshal(text, a) != nil {
 		return &Agent{Dir: dir}
 	}
 	return a
+}
+
+// CheckRecord returns an error if a later release has written agent.json in a format that this one can't read.
+func (a *Agent) CheckRecord() error {
+	path := filepath.Join(a.Dir, recordName)
+	text, _ := os.ReadFile(path) // A missing file has no format.
+	if err := stored.Unmarshal(text, new(Agent)); errors.Is(err, stored.ErrNewer) {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	return nil
 }
 
 // KeptManifest returns the path of the copy of the file that the agent last ran with.
@@ -264,7 +277,7 @@ func (a *Agent) Record() error {
 	}
 	record := *a
 	record.LedgerDir = Canonical(a.LedgerDir)
-	text, err := json.MarshalIndent(record, "", "  ")
+	text, err := stored.MarshalIndent(record)
 	if err != nil {
 		return err
 	}

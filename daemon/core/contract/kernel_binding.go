@@ -202,6 +202,18 @@ func ParseKernelOutputs(s string) (KernelOutputs, error) {
 	return o, nil
 }
 
+// ParseKernelInputs is the inverse of [KernelInputs.Bits]. It fails for any other text.
+func ParseKernelInputs(s string) (KernelInputs, error) {
+	var i KernelInputs
+	for k := range min(len(s), len(kernelInputs)) {
+		*kernelInputs[k].get(&i) = s[k] == '1'
+	}
+	if i.Bits() != s {
+		return KernelInputs{}, fmt.Errorf("kernel inputs: expected %d bits, found %q", len(kernelInputs), s)
+	}
+	return i, nil
+}
+
 // MarshalText returns Bits, so that the outputs are a short string in JSON. It never fails.
 func (o KernelOutputs) MarshalText() ([]byte, error) { return []byte(o.Bits()), nil }
 

@@ -6,7 +6,6 @@ import (
 	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +18,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/sys/stored"
 )
 
 // The folders of an archive.
@@ -77,7 +77,7 @@ func encode(key ed25519.PrivateKey, h header, content []byte) ([]byte, error) {
 	frame := encoder.EncodeAll(content, nil)
 	h.Bytes = int64(len(frame))
 	h.SHA256 = sha256.Sum256(frame)
-	text, err := json.Marshal(h)
+	text, err := stored.Marshal(h)
 	if err != nil {
 		return nil, err
 	}
@@ -114,8 +114,10 @@ func decode(key ed25519.PrivateKey, name string, r io.Reader) (*object, error) {
 		return nil, broken("%s: %w", name, errAnotherKey)
 	}
 	o := &object{}
-	switch {
-	case json.Unmarshal(text, &o.header) != nil:
+	switch err := stored.Unmarshal(text, &o.header); {
+	case errors.Is(err, stored.ErrNewer):
+		return nil, &RefusedError{fmt.Errorf("%s: %w", name, err)}
+	case err != nil:
 		return nil, malformed
 	case o.Name != name:
 		return nil, broken("%s: expected the object of that name, found %.32q", name, o.Name)

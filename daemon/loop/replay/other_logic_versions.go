@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/records"
 )
 
 // This file reads the records of another logic version. Nothing is recomputed: the state is taken
@@ -24,139 +25,100 @@ func (r *Replayer) isOtherVersion(b *core.Boot) bool {
 	return b.LogicVersion != core.LogicVersion || r.FollowAll
 }
 
-// stableBoot returns the members of a boot record that every version has.
-func stableBoot(rec *ledger.Record) (*core.Boot, error) {
-	var b struct {
-		Rules                        int
-		Mode, Market, Secret, Config string
-		PodUID                       string `json:"pod_uid"`
-		KeyDigest                    string `json:"key_digest"`
-		LeaseMS                      int64  `json:"lease_ms"`
-		Torn                         int64
-		Restored                     bool
-		Archive, Sources, Prices     string
-		Specs                        []core.Spec
-	}
-	if err := decode(rec, &b); err != nil {
-		return nil, err
-	}
-	boot := &core.Boot{
-		LogicVersion: b.Rules,
-		Mode:         b.Mode,
-		Market:       b.Market,
-		Secret:       b.Secret,
-		KeyDigest:    b.KeyDigest,
-		Config:       b.Config,
-		PodUID:       b.PodUID,
-		LeaseMS:      b.LeaseMS,
-		Torn:         b.Torn,
-		Archive:      b.Archive,
-		Sources:      b.Sources,
-		Prices:       b.Prices,
-		Restored:     b.Restored,
-	}
-	copy(boot.Specs[:], b.Specs)
-	boot.Params.Strategy.Kind = strategyKind(rec)
-	boot.Params.OwnerRules = ownerRules(rec)
-	addLimits(boot, rec)
-	return boot, nil
-}
-
-// addLimits copies the limits with which an edit is compared from a boot record of another version.
-// They stay zero if that version has another format for them.
-func addLimits(boot *core.Boot, rec *ledger.Record) {
-	var b struct {
-		IntervalMS int64 `json:"interval_ms"`
-		Params     struct {
-			Risk          guard.RiskLimits
-			CooldownTicks uint64 `json:"cooldown_ticks"`
-		}
-	}
-	if decode(rec, &b) == nil {
-		boot.IntervalMS = b.IntervalMS
-		boot.Params.Risk = b.Params.Risk
-		boot.Params.CooldownTicks = b.Params.CooldownTicks
-	}
-}
-
-// ownerRules returns the risk rules in a boot record of another version, or nil if they can't be
-// read. An open position keeps them if this version refuses the configured ones. It would otherwise
-// lose the rules that sell it.
-func ownerRules(rec *ledger.Record) []rules.Rule {
-	var b struct {
-		Params struct {
-			OwnerRules []rules.Rule `json:"owner_rules"`
-		}
-	}
-	if decode(rec, &b) != nil {
-		return nil
-	}
-	return b.Params.OwnerRules
-}
-
-// strategyKind returns the kind of strategy in a boot record of another version. Its parameters may have
-// any format. If they can't be read, the kind is "unknown", because an empty one is the built-in signal.
-func strategyKind(rec *ledger.Record) string {
-	var b struct {
-		Params struct{ Strategy struct{ Kind string } }
-	}
-	if err := decode(rec, &b); err != nil {
-		return "unknown"
-	}
-	return b.Params.Strategy.Kind
-}
-
 // follow applies a record of another logic version.
-func (r *Replayer) follow(rec *ledger.Record) error {
-	switch rec.Kind {
-	case ledger.KindSnapshot:
+func (r *Replayer) follow(raw *ledger.Record) error {
+	rec, err := r.decoder.Take(raw)
+	if err != nil {
+		return err
+	}
+	r.converted = rec.Converted()
+	if rec.Kind == ledger.KindSnapshot {
 		return r.followSnapshot(rec)
-	case ledger.KindTick:
-		if err := r.followTick(rec); err != nil {
+	}
+	before := r.State
+	if rec.Kind == ledger.KindTick {
+		if err := r.followTick(raw); err != nil {
 			return err
 		}
 	}
-	stated := core.StatedBooks(rec.Body())
-	if stated == nil {
-		return nil
+	books := rec.Derived()
+	if books == nil {
+		books, err = rec.Books()
+		if err != nil {
+			return &DivergedError{rec.Seq, "books", "books that can be read", err.Error()}
+		}
 	}
-	var books core.Books
-	if err := json.Unmarshal(stated, &books); err != nil {
-		return &DivergedError{rec.Seq, "books", "books that can be read", err.Error()}
+	if books != nil {
+		r.followBooks(rec, books)
 	}
-	before := r.State
-	r.setBooks(&books, before.Strategy.Seen)
-	r.State.Journal = before.Journal
-	r.State.NoteEvents(&before, rec.UnixMilli)
-	// The books in this record replace those of a ledger that was lost with its volume.
-	if r.Opened {
-		r.State.Journal = rules.Incomplete(rec.UnixMilli)
+	r.State.Resolved, err = estimatesAfter(&before, rec)
+	if err != nil || rec.Derived() == nil {
+		return err
 	}
-	r.State = r.State.Named(rec.Seq, core.OrderIDAt(r.Boot.LogicVersion, rec.Leaf)).Authorized(rec.Seq)
-	return nil
+	return r.deriveWords(rec, &before)
 }
 
-// followSnapshot reads the books and the journal of past trades from a snapshot of another logic
-// version. If the snapshot has no journal, the trades before it are unknown.
-func (r *Replayer) followSnapshot(rec *ledger.Record) error {
+func (r *Replayer) followBooks(rec *records.Record, books *core.Books) {
+	before := r.State
+	r.setBooks(books, before.Strategy.Seen)
+	r.State.Journal = before.Journal
+	r.State.NoteEvents(&before, rec.MS)
+	// The books in this record replace those of a ledger that was lost with its volume.
+	if r.Opened {
+		r.State.Journal = rules.Incomplete(rec.MS)
+	}
+	r.State = r.State.Named(rec.Seq, rec.OrderID()).Authorized(rec.Seq)
+}
+
+// estimatesAfter returns the orders whose estimated cost still awaits its correction after a record. The
+// books don't list them, and without them the estimate would stand for ever.
+func estimatesAfter(before *core.State, rec *records.Record) ([]core.ResolvedOrder, error) {
+	switch rec.Kind {
+	case ledger.KindOutcome:
+		out, err := records.As[core.Outcome](rec)
+		if err != nil || !out.Estimated {
+			return before.Estimates(), err
+		}
+		next, err := core.ApplyOutcome(*before, out)
+		if err != nil {
+			return nil, &DivergedError{rec.Seq, "outcome", "one of the open intent", err.Error()}
+		}
+		return next.Estimates(), nil
+	case ledger.KindCommand:
+		var c struct{ Correction struct{ ID string } }
+		err := rec.Decode(&c)
+		corrected := func(order core.ResolvedOrder) bool { return order.ID == c.Correction.ID }
+		return slices.DeleteFunc(before.Estimates(), corrected), err
+	}
+	return before.Estimates(), nil
+}
+
+// followSnapshot reads the books, the pending estimates and the journal of past trades from a snapshot of
+// another logic version. If the snapshot has no journal, the trades before it are unknown.
+func (r *Replayer) followSnapshot(rec *records.Record) error {
 	var snapshot struct {
 		State struct {
 			core.Books
-			Journal *rules.Journal
-			Request *requestInAnyVersion
+			Journal  *rules.Journal
+			Request  *requestInAnyVersion
+			Resolved []core.ResolvedOrder
 		}
 	}
-	if err := decode(rec, &snapshot); err != nil {
-		return err
+	if err := json.Unmarshal(rec.Body, &snapshot); err != nil {
+		return fmt.Errorf("record %d: %s: %w", rec.Seq, rec.Kind, err)
 	}
 	state := &snapshot.State
 	r.setBooks(&state.Books, state.Strategy.Seen)
+	// Nothing may carry over from earlier records, because a start reads none of them.
+	r.State.RegularMS = state.RegularMS
 	r.State.Request = state.Request.current()
+	r.State.Resolved = state.Resolved
+	r.State.Resolved = r.State.Estimates()
 	switch {
 	case state.Journal != nil:
 		r.State.Journal = *state.Journal
 	case state.Tick > 0:
-		r.State.Journal = rules.Incomplete(rec.UnixMilli)
+		r.State.Journal = rules.Incomplete(rec.MS)
 	}
 	return nil
 }
@@ -262,7 +224,11 @@ func bootInvariantsOf(s *core.State) bootInvariants {
 // checkOpeningBooks returns an error if the books in a boot record differ from closing, the books just
 // before that boot.
 func (r *Replayer) checkOpeningBooks(boot *ledger.Record, closing bootInvariants) error {
-	if opening := bootInvariantsOf(&r.State); opening != closing {
+	opening := bootInvariantsOf(&r.State)
+	if r.afterConverted { // The releases in between did not know the old name of a flatten, and dropped it.
+		closing.Flattened = opening.Flattened
+	}
+	if opening != closing {
 		return &DivergedError{boot.Seq, "opening books", fmt.Sprintf("%+v", closing), fmt.Sprintf("%+v", opening)}
 	}
 	return nil

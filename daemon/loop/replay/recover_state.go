@@ -93,6 +93,11 @@ func (r *Replayer) restore(dir string, at *ledger.Record) error {
 		if err := r.useBoot(rec); err != nil {
 			return err
 		}
+		if r.Follows() {
+			if _, err := r.decoder.Take(rec); err != nil {
+				return err
+			}
+		}
 		return r.restoreState(at)
 	}
 	return &DivergedError{at.Seq, "boot", "the sequence number of an earlier boot record",

@@ -2,7 +2,6 @@ package notify
 
 import (
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 	"github.com/taudaemon/taudaemon/daemon/sys/durable"
+	"github.com/taudaemon/taudaemon/daemon/sys/stored"
 )
 
 // delivered states which trades of a ledger have reached one receiver: those in the first Size records,
@@ -60,7 +60,7 @@ func (c *cursor) load() (saved delivered, err error) {
 	if err != nil {
 		return delivered{}, err
 	}
-	if err := json.Unmarshal(text, &saved); err != nil {
+	if err := stored.Unmarshal(text, &saved); err != nil {
 		return delivered{}, fmt.Errorf("%s: %w", c.file, err)
 	}
 	return saved, nil
@@ -73,7 +73,7 @@ func (c *cursor) save() {
 		c.writing.Lock()
 		defer c.writing.Unlock()
 		c.mu.Lock()
-		text, err := json.Marshal(c.delivered)
+		text, err := stored.Marshal(c.delivered)
 		due := c.complete && c.Origin != ""
 		c.mu.Unlock()
 		if err != nil || !due {

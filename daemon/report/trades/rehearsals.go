@@ -1,7 +1,6 @@
 package trades
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/durable"
+	"github.com/taudaemon/taudaemon/daemon/sys/stored"
 )
 
 // This file holds the trades of rehearsals. They are real trades, which a tax return needs, but they are in
@@ -25,7 +25,7 @@ const rehearsalPrefix = "rehearsal-trade-"
 // SaveRehearsal stores the trade of a rehearsal durably in a state folder. It replaces an earlier row with the
 // same buy. It fails on a file system error.
 func SaveRehearsal(dir string, t *Trade) error {
-	text, err := json.MarshalIndent(t, "", "  ")
+	text, err := stored.MarshalIndent(t)
 	if err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func (l *List) AddRehearsals(dir string) {
 		path := filepath.Join(dir, e.Name())
 		text, err := os.ReadFile(path)
 		if err == nil {
-			err = json.Unmarshal(text, &t)
+			err = stored.Unmarshal(text, &t)
 		}
 		if err != nil {
 			l.Warnings = append(l.Warnings, fmt.Sprintf("the trade of the rehearsal in %s is missing: %v", path, err))

@@ -1,7 +1,6 @@
 package credential
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/durable"
+	"github.com/taudaemon/taudaemon/daemon/sys/stored"
 )
 
 // SpendLimit applies the limits that a key's owner sets on buys. Every live venue calls Spend before it
@@ -208,8 +208,14 @@ func (l SpendLimit) read(day time.Time) (journal, error) {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:
 		return j, err
-	case json.Unmarshal(text, &j) != nil || j.Buys == nil:
-		return j, fmt.Errorf("%s is damaged: delete it to restart the count", l.Journal)
+	default:
+		err = stored.Unmarshal(text, &j)
+		if errors.Is(err, stored.ErrNewer) {
+			return j, fmt.Errorf("%s: %w", l.Journal, err)
+		}
+		if err != nil || j.Buys == nil {
+			return j, fmt.Errorf("%s is damaged: delete it to restart the count", l.Journal)
+		}
 	}
 	if j.Day.Before(day) {
 		j = journal{Day: day, Buys: map[string][]Buy{}}
@@ -218,7 +224,7 @@ func (l SpendLimit) read(day time.Time) (journal, error) {
 }
 
 func (l SpendLimit) write(j journal) error {
-	text, err := json.Marshal(j)
+	text, err := stored.Marshal(j)
 	if err != nil {
 		return err
 	}

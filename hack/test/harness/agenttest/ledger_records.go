@@ -125,7 +125,7 @@ func (a *Agent) money(r *replay.Replayer) string {
 	text, err := core.Encode([]any{
 		b.Accounts, b.Open, fallback, b.Policy, append([]core.Anomaly{}, b.OutcomeAnomalies...), b.Strategy,
 		s.Strategy.Seen, s.Tick, s.LastPrice, s.Kernel.Holding, s.Config, s.Specs, r.Stopped, r.Incomplete, r.SettledMS,
-		r.OrderIDs,
+		r.OrderIDs, s.Estimates(),
 	})
 	a.Must(err)
 	return string(text)
