@@ -209,9 +209,12 @@ func TestAuditNamesEachRangeOfAnUpgradedLedger(t *testing.T) {
 func TestAuditContinuesAfterRecordsThatAreTooOld(t *testing.T) {
 	t.Parallel()
 	expectAudit(t, oldestLedger, exitUnsaid, "The audit is incomplete: records 0 to 11 … only from release 0.4.0 on.")
-	dir := forged(t, rolledBackLedger, 13, 0, `"rules":24`, `"rules":17`)
-	expectAudit(t, dir, exitGood, "(includes the unchecked balances of record 12 of ", "\nThe audit passed with a "+
-		"warning: the money in records 0 to 11 was not audited, because release 0.3.0 is too old. ")
+	dir := continued(t, oldestLedger)
+	const warning = "the money in records 0 to 11 was not audited, because release 0.1.0 is too old"
+	expectAudit(t, dir, exitGood,
+		"records 0 to 11 have logic version 10, of release 0.1.0: their money was not audited",
+		"(includes the unchecked balances of record 12 of ", "\nThe audit passed with a warning: "+warning+". ")
+	guideScript(t, nil)(dir, 1, "Not accepted: "+warning)
 }
 
 func TestRangeWithoutAnAuditOfItsMoneyIsNeverClean(t *testing.T) {
