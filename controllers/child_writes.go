@@ -148,7 +148,8 @@ func (a *applier) daemon(ctx context.Context) status.Result {
 // roll deletes the outdated pod, with its own grace period. The UID precondition prevents deleting
 // its successor. The StatefulSet creates the next pod when the old one is gone.
 func (a *applier) roll(ctx context.Context) status.Result {
-	if a.plan.DeletePod == "" || a.plan.Template == nil || a.before.Err != nil {
+	noNextPod := a.plan.Template == nil && a.observed.StatefulSet != nil
+	if a.plan.DeletePod == "" || noNextPod || a.before.Err != nil {
 		return status.Result{}
 	}
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: a.observed.Pod.Namespace, Name: a.observed.Pod.Name}}

@@ -141,6 +141,7 @@ func TestRolloutWalksThatOnceFailed(t *testing.T) {
 		"paper good-script/0 upgrade/0 tighten drain pods",
 		"live refuse-budget refuse-service buy delete-network tighten trial pods",
 		"live refuse-policy delete-network tighten trial pods",
+		"paper go-live delete-role/0 orphan/1 trial",
 		"live buy hold cannot-sell",
 		"live buy outage upgrade trial wait trial outage-ends trial pods",
 		"live hold upgrade trial pods days evict pods tighten trial pods",
