@@ -77,7 +77,8 @@ func TestOldNamesAreConverted(t *testing.T) {
 		t.Fatal(err)
 	}
 	const want = "flatten true 3 nonce 5"
-	if got := fmt.Sprintf("%s %t %d %s", command.Control, b.Latch.Flattened, b.Latch.Serial, b.Open.ResendToken); got != want {
+	got := fmt.Sprintf("%s %t %d %s", command.Control, b.Latch.Flattened, b.Latch.Serial, b.Open.ResendToken)
+	if got != want {
 		t.Errorf("want %s, got %s", want, got)
 	}
 }

@@ -116,7 +116,9 @@ func (s *Start) readBooks() (*core.OpeningBalances, Books, error) {
 		return books, LaterExit, nil
 	}
 	buying := state.Open != nil && state.Open.Side == core.Buy
-	if books.Position.Qty > state.Position.Qty && !buying && !books.Unbooked {
+	// A ledger that has the tick of the entry has the buy too. It holds less only if it has booked a later sale.
+	bought := 0 < books.Position.EntryTick && books.Position.EntryTick <= state.Tick
+	if books.Position.Qty > state.Position.Qty && !buying && !bought && !books.Unbooked {
 		return books, LaterBuy, nil
 	}
 	return books, Newer, nil

@@ -99,6 +99,10 @@ func TestResumeComparesTheLedgerWithTheBooks(t *testing.T) {
 			[]func(*start){at(1, "24"), func(s *start) { s.Lease = recovery.HasHead }},
 			"LedgerDamaged: the ledger lacks records up to tick 100, which this agent has reported, so the volume " +
 				"may be an older copy. If you have no better copy, delete"},
+		{"a restart after a restore has booked the sale", `{"tick":100,"position":{"qty":"2","entry_tick":90}}`,
+			[]func(*start){archived, at(90, "0")}, "continues"},
+		{"an archive that ends just before the entry", `{"tick":100,"position":{"qty":"2","entry_tick":90}}`,
+			[]func(*start){archived, at(89, "0")}, "LedgerDamaged"},
 		{"an archive with the position", holding,
 			[]func(*start){archived, at(99, "0"), func(s *start) { s.Ledger.State.Position.Qty = 2 * fixed.One }},
 			"continues"},

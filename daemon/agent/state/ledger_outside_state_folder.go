@@ -131,7 +131,8 @@ func MoveLooseLedger(c *config.Config) (from string, err error) {
 		return "", nil
 	}
 	if ledger.Locked(l.dir) {
-		return "", fmt.Errorf("%s is already running with the ledger in %s; stop that daemon first", Of(c).Identity, l.dir)
+		return "", fmt.Errorf("%s is already running with the ledger in %s; stop that daemon first",
+			Of(c).Identity, l.dir)
 	}
 	if err := moveLedger(l.dir, to); err != nil {
 		return "", fmt.Errorf("the agent's ledger is in %s, and must be in %s; move its files there, because "+

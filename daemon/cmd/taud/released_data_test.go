@@ -146,7 +146,8 @@ func TestReleasedDataContinuesLong(t *testing.T) {
 				a.expectTrades("closed from 100 to 102", "closed from 102 to 98")
 
 				dir := filepath.Join(a.dir, "data", "holder", "paper-ETH-USD", "ledger")
-				if after, err := ledger.Verify(dir, ledger.VerifyOptions{}); err != nil || after.Origin != before.Origin {
+				after, err := ledger.Verify(dir, ledger.VerifyOptions{})
+				if err != nil || after.Origin != before.Origin {
 					t.Errorf("want the ledger %s, got %s and %v", before.Origin, after.Origin, err)
 				}
 				if result, err := replay.Ledger(dir, nil); err != nil || result.Ticks < 4 {

@@ -3,6 +3,7 @@ package replay
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -52,8 +53,13 @@ func (r *Replayer) follow(raw *ledger.Record) error {
 		r.followBooks(rec, books)
 	}
 	r.State.Resolved, err = estimatesAfter(&before, rec)
-	if err != nil || rec.Derived() == nil {
+	if errors.Is(err, records.ErrOtherFormat) { // The books hold without it, and a start must not fail for a fee.
+		r.State.Resolved = before.Estimates()
+	} else if err != nil {
 		return err
+	}
+	if rec.Derived() == nil {
+		return nil
 	}
 	return r.deriveWords(rec, &before)
 }
@@ -79,15 +85,17 @@ func estimatesAfter(before *core.State, rec *records.Record) ([]core.ResolvedOrd
 		if err != nil || !out.Estimated {
 			return before.Estimates(), err
 		}
-		next, err := core.ApplyOutcome(*before, out)
-		if err != nil {
-			return nil, &DivergedError{rec.Seq, "outcome", "one of the open intent", err.Error()}
-		}
+		// If today's rules can't book the outcome, next is the state before it, and the estimate stands.
+		next, _ := core.ApplyOutcome(*before, out)
 		return next.Estimates(), nil
 	case ledger.KindCommand:
-		var c struct{ Correction struct{ ID string } }
+		var c struct {
+			Correction struct{ ID string }
+			Opening    *struct{}
+		}
 		err := rec.Decode(&c)
-		corrected := func(order core.ResolvedOrder) bool { return order.ID == c.Correction.ID }
+		// Adopted books may have any correction already.
+		corrected := func(order core.ResolvedOrder) bool { return order.ID == c.Correction.ID || c.Opening != nil }
 		return slices.DeleteFunc(before.Estimates(), corrected), err
 	}
 	return before.Estimates(), nil

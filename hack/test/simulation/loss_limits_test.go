@@ -170,6 +170,8 @@ func TestLossLimitOutlastsRestartsAndWrongClocks(t *testing.T) {
 		{"a loss denies the next buy", "kraken 5s limits: lose=350 lose=350 release restart lose=350", 1},
 		{"a start a day ahead", "binance 5s limits: lose=350 wait=10s wrongstart=24h lose=350 lose=350", 1},
 		{"a start a day behind", "kraken 5s limits: hold wrongstart=-24h lose=350 wrongstart=-24h lose=350", 1},
+		{"a start a day behind after a restore", "kraken 5s stop cluster limits archive: wait=15s disklost=now " +
+			"wait=3s fall=350 wait=10s lose=450 wrongstart=-24h", 1},
 		{"23 hours later", "binance 5s limits: lose=350 wait=10s dead=23h lose=350", 1},
 		{"25 hours later, up to the total", "binance 5s stop limits: " +
 			"lose=350 wait=10s dead=25h lose=350 wait=10s dead=25h lose=350", 2},
