@@ -49,6 +49,7 @@ func TestAgentWithRecordedPricesKeepsItsLedgerAfterTheUpgrade(t *testing.T) {
 	folder := w.set().Spec.Template.Annotations[desired.AnnotationLedger]
 	s := w.resource().Status
 	if folder != "paper-ETH-USD" || s.Prices != v1alpha1.PricesSimulated || s.FirstPrices != v1alpha1.PricesSimulated {
-		t.Errorf("want simulated prices in paper-ETH-USD, got %s ones, at first %s, in %s", s.Prices, s.FirstPrices, folder)
+		t.Errorf("want simulated prices in paper-ETH-USD, got %s ones, at first %s, in %s",
+			s.Prices, s.FirstPrices, folder)
 	}
 }
