@@ -23,10 +23,10 @@ echo '{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: firs
     oracle: {sources: [{name: simulated, simulated: {stepBps: 20}}]}}}' >agent.yaml
 taud run`
 
-// crossover writes the agent of docs/trading/python.md, with which later pages continue.
+// crossover writes the agent of docs/strategies/python.md, with which later pages continue.
 const crossover = `mkdir mine && cd mine
 for file in agent.yaml cross.py; do
-  sed -n "/ title=\"$file\"$/,/^\x60\x60\x60$/{//!p}" ../docs/trading/python.md >$file
+  sed -n "/ title=\"$file\"$/,/^\x60\x60\x60$/{//!p}" ../docs/strategies/python.md >$file
 done`
 
 // given makes what a page takes for granted.

@@ -12,7 +12,7 @@ import (
 )
 
 // example is the page whose agent docs/strategies/backtest.md tests. The path is relative to this module.
-const example = "../../../docs/trading/python.md"
+const example = "../../../docs/strategies/python.md"
 
 // writtenFile matches the name and the text of a file that a page tells its reader to write.
 var writtenFile = regexp.MustCompile("(?ms)^```\\w+ title=\"([\\w.]+)\"\\n(.*?)^```$")
