@@ -25,6 +25,10 @@ const EnvCADir = "TAUD_CA_DIR"
 // rereadPause is the least time between two reads of the folder.
 const rereadPause = 2 * time.Second
 
+// longestTrust is how old the certificates of the folder may be before a request has them read again, so
+// that a removed one is no longer trusted.
+const longestTrust = time.Minute
+
 // trust holds the machine's root certificates plus those in dir, as of readAt.
 type trust struct {
 	pool   *x509.CertPool
@@ -36,8 +40,9 @@ type trust struct {
 var roots atomic.Pointer[trust]
 
 // SetRoots sets the root certificates of all clients: the machine's, and those in dir if it is not
-// empty. Both are read again when a certificate is not trusted. On a machine without any, such as
-// our image, the public ones that are embedded in the program stand in. Call it once.
+// empty. Both are read again when a certificate is not trusted, and with a dir also after longestTrust. On
+// a machine without any, such as our image, the public ones that are embedded in the program stand in. Call
+// it once.
 func SetRoots(dir string) error {
 	public := x509.NewCertPool()
 	for root := range bundle.Roots() {
@@ -149,6 +154,9 @@ func (t *Transport) current() *http.Transport {
 
 // RoundTrip implements http.RoundTripper. It does not repeat a request whose certificate was refused.
 func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if last := roots.Load(); last != nil && last.dir != "" && time.Since(last.readAt) >= longestTrust {
+		go rereadRoots() // No order may wait for a disk.
+	}
 	response, err := t.current().RoundTrip(r)
 	if errors.As(err, new(*tls.CertificateVerificationError)) {
 		rereadRoots()

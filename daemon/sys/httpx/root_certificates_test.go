@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
 func TestCertificatesOfAFolderAreTrusted(t *testing.T) {
@@ -129,5 +131,30 @@ func TestNewRootOfTheMachineIsTrustedWithoutARestart(t *testing.T) {
 		if _, err := client.Send(request); !errors.Is(err, want) {
 			t.Errorf("request %d: want %v, got %v", i, want, err)
 		}
+	}
+}
+
+func TestRemovedCAIsNoLongerTrustedWithoutARestart(t *testing.T) {
+	server := httptest.NewTLSServer(http.NotFoundHandler())
+	t.Cleanup(server.Close)
+	t.Cleanup(func() { roots.Store(nil) })
+	var other []byte
+	for root := range bundle.Roots() {
+		other = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Certificate})
+	}
+	dir := t.TempDir()
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL, nil)
+	if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "corp.crt"), other, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	before := x509.NewCertPool()
+	before.AddCert(server.Certificate())
+	roots.Store(&trust{pool: before, dir: dir, readAt: time.Now().Add(-longestTrust)})
+	client := NewOnce(100)
+	for begun := time.Now(); err == nil && time.Since(begun) < longestTrust/2; { // The folder is read concurrently.
+		_, err = client.Send(request)
+	}
+	if !errors.Is(err, ErrCertificate) {
+		t.Errorf("want %v, got %v", ErrCertificate, err)
 	}
 }
