@@ -52,6 +52,16 @@ func TestRenewedCAReachesAHolderInPlace(t *testing.T) {
 	start()
 	w.holding(liveOnKraken)
 	expect("at first")
+	if label := configMap().Labels[desired.LabelName]; label == agentName {
+		t.Errorf("expected a label that the operator of 0.7.0 does not prune after a rollback, found %s", label)
+	}
+	orphan := configMap()
+	orphan.OwnerReferences = nil
+	w.must(w.c.Update(w.ctx, orphan))
+	expect("as an orphan")
+	if !metav1.IsControlledBy(configMap(), w.resource()) {
+		t.Error("expected the orphaned ConfigMap to be adopted")
+	}
 
 	want = w.writeCertificate(file)
 	w.must(ca.read())

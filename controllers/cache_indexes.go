@@ -76,7 +76,7 @@ func indexKeys(obj client.Object) []string {
 	case *coordinationv1.Lease:
 		return []string{string(onAccount(obj.Labels[desired.LabelAccount]))}
 	}
-	return []string{string(childOf(obj.GetLabels()[desired.LabelName]))}
+	return []string{string(childOf(desired.ChildOf(obj.GetLabels())))}
 }
 
 func addIndexes(ctx context.Context, cache client.FieldIndexer) error {

@@ -20,7 +20,7 @@ func (r *TauDaemonReconciler) render(td *v1alpha1.TauDaemon, o *plan.Observed) (
 func (r *TauDaemonReconciler) renderInputs(o *plan.Observed) uint64 {
 	td := o.TauDaemon
 	folder := desired.LedgerFolder(td) // It also depends on the status.
-	return plan.HashJSON([]any{td.Generation, folder, o.LostLive(), o.Memory.Files.Script, r.Settings})
+	return plan.HashJSON([]any{td.Generation, folder, o.LostLive(), o.StuckSwitch, o.Memory.Files.Script, r.Settings})
 }
 
 // rememberRendered caches the template's outline. It skips agents with user-supplied specs, because
@@ -53,10 +53,11 @@ func (r *TauDaemonReconciler) completeWanted(o *plan.Observed) error {
 
 // toRender returns the resource as its pod must run it.
 func toRender(o *plan.Observed) *v1alpha1.TauDaemon {
-	if !o.LostLive() {
+	if !o.LostLive() && !o.StuckSwitch {
 		return o.TauDaemon
 	}
 	td := o.TauDaemon.DeepCopy()
 	td.Spec.Mode = v1alpha1.ModeLive
+	td.Generation = -td.Generation // Otherwise the real spec would not count as an edit of this one.
 	return td
 }

@@ -6,6 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
@@ -34,8 +35,57 @@ func TestHolderThatCannotSellGetsANewVersionDuringAPausedRollout(t *testing.T) {
 	}
 	w.upgradeOperator(nextImage)
 	w.expectReplaced("it can sell", false)
+	w.holdWithProblems("ExitPending")
+	w.expectReplaced("its sale fails, which no trial can show", false)
+	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonUpdateStopped)
 	w.holdWithProblems("SellNotPermitted")
 	w.expectReplaced("it can't sell", true)
+}
+
+func TestSwitchToPaperHoldsUpNoRescue(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.holding(liveOnKraken)
+	ledger := w.pod().Annotations[desired.AnnotationLedger]
+	fee := w.resource().Spec.Economics.FeeBpsBuy
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModePaper })
+	expectWait := func(when string) {
+		t.Helper()
+		w.expectReplaced(when, false)
+		w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonChangingMode)
+	}
+	w.holdWithProblems("SellNotPermitted")
+	expectWait("without a new version")
+
+	w.holdWithProblems()
+	w.upgradeOperator(nextImage)
+	expectWait("it can sell")
+
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = new(int32(1)) })
+	w.holdWithProblems("SellNotPermitted")
+	expectWait("with an edit that is meant for paper")
+
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = fee })
+	w.expectReplaced("it can't sell", true)
+	next := w.set().Spec.Template
+	image := next.Spec.Containers[0].Image
+	if image != nextImage || next.Annotations[desired.AnnotationLedger] != ledger {
+		t.Errorf("expected %s on the ledger %s, found %s with %v", nextImage, ledger, image, next.Annotations)
+	}
+}
+
+func TestHolderWhosePodIsNotAdmittedGetsTheNewSettings(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.holding(liveOnKraken)
+	w.upgradeOperator(nextImage)
+	w.endPod()
+	w.pass()
+	w.later(plan.LongestFailure)
+	w.settle()
+	if image := w.set().Spec.Template.Spec.Containers[0].Image; image != nextImage {
+		t.Errorf("expected %s, found %s: %s", nextImage, image, w.condition(v1alpha1.ConditionUpToDate).Message)
+	}
 }
 
 func TestOutageOfTheExchangeRestartsNoHolderAndLeavesNoTrace(t *testing.T) {

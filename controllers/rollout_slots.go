@@ -33,6 +33,11 @@ func (u *rolloutSlots) release(key types.NamespacedName) {
 func (r *TauDaemonReconciler) observeRolloutSlot(ctx context.Context, o *plan.Observed) error {
 	key := client.ObjectKeyFromObject(o.TauDaemon)
 	switch {
+	case o.RescueLacksProof():
+		r.slots.release(key)
+		all, err := r.rolloutAgents(ctx, holdingUp)
+		o.NoSlot = pausedBy(key, all)
+		return err
 	case o.Frozen(), o.NeedsRescue():
 		r.slots.release(key) // it cannot use a slot or needs none, and must not block others
 		return nil
@@ -52,16 +57,25 @@ func (r *TauDaemonReconciler) observeRolloutSlot(ctx context.Context, o *plan.Ob
 	if full {
 		selected = holdingUp
 	}
-	all := &v1alpha1.TauDaemonList{}
-	if err := r.Client.List(ctx, all, selected, client.UnsafeDisableDeepCopy); err != nil {
-		return fmt.Errorf("list TauDaemons for the rollout: %w", err)
+	all, err := r.rolloutAgents(ctx, selected)
+	if err != nil {
+		return err
 	}
 	if full {
-		o.NoSlot = cmp.Or(pausedBy(key, all.Items), noFreeSlot(key, all.Items))
+		o.NoSlot = cmp.Or(pausedBy(key, all), noFreeSlot(key, all))
 	} else {
-		o.NoSlot = r.slots.acquire(key, all.Items)
+		o.NoSlot = r.slots.acquire(key, all)
 	}
 	return nil
+}
+
+// rolloutAgents returns the selected agents of all namespaces. The caller must not change them.
+func (r *TauDaemonReconciler) rolloutAgents(ctx context.Context, selected indexKey) ([]v1alpha1.TauDaemon, error) {
+	all := &v1alpha1.TauDaemonList{}
+	if err := r.Client.List(ctx, all, selected, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list TauDaemons for the rollout: %w", err)
+	}
+	return all.Items, nil
 }
 
 // noFreeSlot returns why an agent waits while all slots are taken. It names the first of the agents that keep

@@ -61,6 +61,16 @@ const (
 	operatorsFile = "operator-ca.pem"
 )
 
+// caLabelSuffix follows the resource's name in LabelName on the ConfigMap of BuildCA. An operator deletes
+// each ConfigMap with the plain name that it does not know. After a rollback, a pod whose update waits
+// could then not start again.
+const caLabelSuffix = "_ca"
+
+// ChildOf returns the name of the TauDaemon whose child has these labels.
+func ChildOf(labels map[string]string) string {
+	return strings.TrimSuffix(labels[LabelName], caLabelSuffix)
+}
+
 // CAName returns the name of the ConfigMap with the operator's certificates.
 func CAName(name string) string { return ChildName(name) + "-ca" }
 
@@ -69,7 +79,7 @@ func CAName(name string) string { return ChildName(name) + "-ca" }
 // reads the files again when it meets a certificate that it does not trust.
 func BuildCA(td *v1alpha1.TauDaemon, certificates string) *applycore.ConfigMapApplyConfiguration {
 	return applycore.ConfigMap(CAName(td.Name), td.Namespace).
-		WithLabels(Labels(td.Name)).
+		WithLabels(Labels(td.Name + caLabelSuffix)).
 		WithOwnerReferences(owner(td)).
 		WithData(map[string]string{operatorsFile: certificates})
 }

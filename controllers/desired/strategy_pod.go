@@ -57,7 +57,7 @@ func StrategyLabel(name string) string { return name + strategyLabelSuffix }
 
 // ResourceName returns the name of the TauDaemon that an object with these labels belongs to.
 func ResourceName(labels map[string]string) string {
-	return strings.TrimSuffix(labels[LabelName], strategyLabelSuffix)
+	return strings.TrimSuffix(ChildOf(labels), strategyLabelSuffix)
 }
 
 // HasStrategyPod reports whether the spec runs a strategy's program.

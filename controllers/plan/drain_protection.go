@@ -18,7 +18,7 @@ import (
 func (o *Observed) SoleGuard() string {
 	r := o.ReportState.Current()
 	stopped := o.Pod == nil && o.LiveReplicas() == 0
-	down := stopped || failsToRun(o.Pod) || r != nil && r.Phase == v1alpha1.PhaseHalted
+	down := stopped || failsToRun(o.Pod) || o.podStaysDown() || r != nil && r.Phase == v1alpha1.PhaseHalted
 	switch {
 	case o.mode() != v1alpha1.ModeLive || down:
 		return ""

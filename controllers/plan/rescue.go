@@ -22,6 +22,10 @@ import (
 //  1. The trial pod must do what the daemon can't: read the prices, or have a test sell accepted.
 //  2. The daemon must still fail RescueConfirmation later, because the outage may just have ended.
 //
+// A trial pod places no order and mounts no ledger, so for some problems it passes during an outage too. Such
+// a rescue waits while the rollout is paused, because the daemon may recover, and the new version is known to
+// have failed elsewhere.
+//
 // A flat agent in an outage of its venue is not rescued. But it needs the same proof, because it would
 // otherwise free its slot without a check of the new version.
 //
@@ -37,11 +41,19 @@ func preventsExit(p v1alpha1.Problem) bool {
 	return (p.Endangers || fault.Of(p.Code).Consequence.Endangers) && p.Code != string(fault.VenueSlow)
 }
 
+// escapesTrial reports whether a trial pod can pass although the cause of that problem lasts.
+func escapesTrial(code string) bool {
+	return slices.Contains([]fault.Code{
+		fault.ExitPending, fault.ExitBelowFloor, reason.OrderUnresolved, fault.PoolBelowMarket, reason.CoinsMissing,
+		v1alpha1.ReasonNoReport,
+	}, fault.Code(code))
+}
+
 // cannotGuard returns the code of what keeps the daemon from guarding a Live position, or "".
 func (o *Observed) cannotGuard() string {
 	r := o.ReportState.Current()
 	switch {
-	case o.mode() != v1alpha1.ModeLive || o.Pod == nil:
+	case o.mode() != v1alpha1.ModeLive || o.Pod == nil && o.LiveReplicas() == 0:
 		return ""
 	case r == nil:
 		return o.silentHolder()
@@ -52,11 +64,16 @@ func (o *Observed) cannotGuard() string {
 	case r.Phase != v1alpha1.PhaseRunning:
 		return ""
 	}
-	if i := slices.IndexFunc(r.Problems, preventsExit); i >= 0 {
+	// A problem that a trial can show comes first, because it may be the cause of the others.
+	triable := func(p v1alpha1.Problem) bool { return preventsExit(p) && !escapesTrial(p.Code) }
+	if i := slices.IndexFunc(r.Problems, triable); i >= 0 {
 		return r.Problems[i].Code
 	}
 	if r.HasBlock(string(reason.SellNotPermitted)) { // The daemon can't even build the order.
 		return string(reason.SellNotPermitted)
+	}
+	if i := slices.IndexFunc(r.Problems, preventsExit); i >= 0 {
+		return r.Problems[i].Code
 	}
 	return ""
 }
@@ -69,14 +86,37 @@ func (o *Observed) silentHolder() string {
 		return ""
 	case failsToRun(o.Pod):
 		return v1alpha1.ReasonPodFailed
-	case o.Now.Sub(o.Memory.ReportSeen) >= LongestStart && o.ProgressTimeLeft() <= 0:
+	case o.podStaysDown(), o.Now.Sub(o.Memory.ReportSeen) >= LongestStart && o.ProgressTimeLeft() <= 0:
 		return v1alpha1.ReasonNoReport
 	}
 	return ""
 }
 
+// podStaysDown reports whether the daemon's pod has been missing or unable to start for LongestFailure, as
+// when an admission policy demands a label that only the operator's new settings have.
+func (o *Observed) podStaysDown() bool {
+	return o.Memory.Daemon.Stalled && PodFailure(o.Pod) != "" && !o.Stranded(o.Pod)
+}
+
+// ObserveStuckSwitch sets o.StuckSwitch. Call ObserveOutages and set o.Memory.Files first.
+//
+// Any other edit rules the rescue out, because that edit was meant for mode Paper, and may loosen a stop.
+func (o *Observed) ObserveStuckSwitch() {
+	if o.TauDaemon.Spec.Mode == v1alpha1.ModeLive || o.Applied == nil || o.cannotGuard() == "" {
+		return
+	}
+	live := o.TauDaemon.DeepCopy()
+	live.Spec.Mode = v1alpha1.ModeLive
+	is := InputsOf(live, &o.Memory.Files)
+	was, recorded := parseInputs(o.record().GetAnnotations()[desired.AnnotationInputs])
+	o.StuckSwitch = recorded && was.spec == is.spec && was.files == is.files
+}
+
 // NeedsRescue reports whether a new version waits for nothing but its trial.
 func (o *Observed) NeedsRescue() bool { return o.NewVersion() && o.cannotGuard() != "" }
+
+// RescueLacksProof reports whether the agent needs a rescue whose trial would pass in an outage too.
+func (o *Observed) RescueLacksProof() bool { return escapesTrial(o.mustCure()) }
 
 // mustCure returns the code of the daemon's problem that the trial pod must not have, or "".
 func (o *Observed) mustCure() string {
@@ -115,14 +155,14 @@ func (o *Observed) awaitsConfirmation() bool {
 }
 
 // cureProblem is trialProblem for a trial that must cure a problem of the daemon.
-func cureProblem(t *Trial) *Cause {
+func (o *Observed) cureProblem(t *Trial) *Cause {
 	if t.LastFailure == "" {
 		return &Cause{v1alpha1.ReasonOnTrial, fmt.Sprintf("the daemon has the problem %s. A separate pod is "+
 			"checking whether the new version of the daemon ends that problem", t.Cures)}
 	}
 	return &Cause{ReasonUpdateWouldNotHelp, fmt.Sprintf("the daemon has the problem %s, and keeps its pod, because "+
 		"the new version of the daemon failed too when it was tried in a separate pod: %s. The operator repeats "+
-		"that trial at least every %.0f minutes", t.Cures, t.LastFailure, LongestRetry.Minutes())}
+		"that trial at least every %.0f minutes. %s", t.Cures, t.LastFailure, LongestRetry.Minutes(), o.skipTrial())}
 }
 
 // failsForLong reports whether the daemon has been unable to guard its position for v1alpha1.ProblemGrace.

@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -48,6 +49,12 @@ func TestNewVersionWaitsOnlyForADaemonThatCanGuard(t *testing.T) {
 	silentFor := func(d time.Duration) func(*plantest.Scene) {
 		return func(s *plantest.Scene) { s.Now = s.Now.Add(d) }
 	}
+	noPodFor := func(d time.Duration) func(*plantest.Scene) {
+		return func(s *plantest.Scene) {
+			s.NoPod = true
+			s.Now = s.Now.Add(d)
+		}
+	}
 	for _, c := range []struct {
 		name, problem string
 		given         func(*plantest.Scene)
@@ -67,6 +74,12 @@ func TestNewVersionWaitsOnlyForADaemonThatCanGuard(t *testing.T) {
 		{"its deletion waits", "SellNotPermitted", (*plantest.Scene).Delete, rescued},
 		{"silent for a while", "SourceDown", silentFor(plan.LongestStart - time.Second), waits},
 		{"silent for long", "SourceDown", silentFor(plan.LongestStart), rescued},
+		{"no pod for a while", "SourceDown", noPodFor(plan.LongestFailure - time.Second), waits},
+		{"no pod for long", "SourceDown", noPodFor(plan.LongestFailure), rescued},
+		{"a pod that stays Pending", "SourceDown", func(s *plantest.Scene) {
+			s.Pod.Status = corev1.PodStatus{Phase: corev1.PodPending}
+			s.Now = s.Now.Add(plan.LongestFailure)
+		}, rescued},
 
 		{"a hold", "SourceDown", holdUpgrades("true"), plan.ReasonUpdateHeld},
 		{"a mistyped hold", "SourceDown", holdUpgrades("yes"), plan.ReasonUpdateHeld},
@@ -165,6 +178,55 @@ func TestRestartDoesNotEndAProblemThatTheDaemonHasYetToCheck(t *testing.T) {
 		s.Report.Suspected = c.suspected
 		if got := s.Observed().Memory.Problems; len(got) != 1 || got[0].Present() != c.present {
 			t.Errorf("%s: want one problem that is present: %t, got %+v", name, c.present, got)
+		}
+	}
+}
+
+func TestFlatAgentWithoutAPodWaitsForNoSale(t *testing.T) {
+	s := plantest.New(t)
+	s.Live()
+	s.Upgrade()
+	s.NoPod = true
+	s.Now = s.Now.Add(plan.LongestFailure)
+	o := s.Observed()
+	if why := o.WhyNotInterrupt(); why != nil || o.NeedsRescue() {
+		t.Errorf("want it to wait only for a slot, got the wait %+v and the rescue %t", why, o.NeedsRescue())
+	}
+}
+
+func TestRescueLacksProofUnlessATrialCanShowAProblem(t *testing.T) {
+	for _, c := range []struct {
+		problems []string
+		want     bool
+	}{
+		{nil, false},
+		{[]string{"VenueUnavailable"}, false},
+		{[]string{"ExitPending"}, true},
+		{[]string{"ExitBelowFloor", "SourceDown"}, true},
+		{[]string{"OrderUnresolved"}, true},
+		{[]string{"ExitPending", "StalePrices"}, false},
+	} {
+		if got := outdatedHolder(t, c.problems...).Observed().RescueLacksProof(); got != c.want {
+			t.Errorf("%v: want %t, got %t", c.problems, c.want, got)
+		}
+	}
+}
+
+func TestTighterPolicyWithholdsAnEditButNoRescue(t *testing.T) {
+	for _, c := range []struct {
+		problem          string
+		edited, withheld bool
+	}{
+		{"SourceDown", false, true},
+		{"SellNotPermitted", false, false},
+		{"SellNotPermitted", true, true},
+	} {
+		s := outdatedHolder(t, c.problem)
+		s.NewOperator = !c.edited
+		o := s.Observed()
+		o.Violation = errors.New("risk.maxLossPerDay is above the policy's limit")
+		if err := o.ChooseWanted(); err != nil || (o.Wanted == nil) != c.withheld {
+			t.Errorf("%+v: got withheld: %t, and the error %v", c, o.Wanted == nil, err)
 		}
 	}
 }

@@ -10,9 +10,10 @@ import "github.com/taudaemon/taudaemon/api/v1alpha1"
 //
 // Nothing is withheld if there is no pod worth keeping: without an approved template, or if the
 // daemon does not run. The edit may be what it needs to sell. A return from Live to Paper is never
-// withheld either, because it ends all risk.
+// withheld either, because it ends all risk. Nor is a rescue, which changes no setting: the running
+// spec violates the policy too.
 func (o *Observed) policyWithholds() bool {
-	if o.Violation == nil || o.Approved() == nil || o.wantedIsApproved() {
+	if o.Violation == nil || o.Approved() == nil || o.wantedIsApproved() || o.NeedsRescue() {
 		return false
 	}
 	if wanted := o.TauDaemon.Spec.Mode; wanted != o.mode() {

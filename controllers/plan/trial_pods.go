@@ -83,12 +83,12 @@ func (o *Observed) StoredTrial() *Trial {
 
 // needsTrial reports whether the wanted template would replace one that works. An agent that is stopped,
 // has never ticked, or whose pod can't start has nothing to lose. But the failure of a pod may pass, so it
-// does not let a template through whose trial may have begun.
+// does not let a template through whose trial may have begun, nor one that skips the rollout slots.
 func (o *Observed) needsTrial(p *Plan) bool {
 	statusLost := o.TauDaemon.Status.ObservedGeneration <= 0 || o.TauDaemon.Undecoded.Status != ""
 	begun := statusLost || o.StoredTrial().Digest != "" || slices.ContainsFunc(o.TrialPods, o.hasWanted)
 	broken := failsToRun(o.Pod) || o.Memory.Daemon.Stalled && PodFailure(o.Pod) != ""
-	return !o.wantedIsApproved() && !p.Stopped && (begun || !broken && !o.neverTicked())
+	return !o.wantedIsApproved() && !p.Stopped && (begun || o.mustCure() != "" || !broken && !o.neverTicked())
 }
 
 // hasWanted reports whether the pod was made from the wanted template.
@@ -239,7 +239,7 @@ func (o *Observed) describeTrialFailure(pod *corev1.Pod) string {
 // trialProblem returns the reason and the message of UpToDate while the wanted template waits for a trial.
 func (o *Observed) trialProblem(t *Trial) *Cause {
 	if t.Cures != "" {
-		return cureProblem(t)
+		return o.cureProblem(t)
 	}
 	problem := &Cause{v1alpha1.ReasonOnTrial, "the new configuration is being tried in a separate pod. " +
 		"Until it has passed, the agent keeps its earlier configuration and buys nothing"}
@@ -250,10 +250,15 @@ func (o *Observed) trialProblem(t *Trial) *Cause {
 	// Skipping the trial is worth its risk only if a position waits for a new limit, such as a
 	// tighter stop.
 	if t.LastFailure != "" && o.limitsWait() && LastHeld(o.Position(o.TauDaemon.Status.Position)) != "" {
-		problem.Message += fmt.Sprintf(". To skip the trial, run kubectl tau halt %[1]s, set spec.suspend to true, "+
-			"and to false once the pod is gone. Then run kubectl tau resume %[1]s", o.TauDaemon.Name)
+		problem.Message += ". " + o.skipTrial()
 	}
 	return problem
+}
+
+// skipTrial returns the sentences that tell the user how to install the wanted template without a trial.
+func (o *Observed) skipTrial() string {
+	return fmt.Sprintf("To skip the trial, run kubectl tau halt %[1]s, set spec.suspend to true, "+
+		"and to false once the pod is gone. Then run kubectl tau resume %[1]s", o.TauDaemon.Name)
 }
 
 // TrialChecks returns what the daemon's trial pod must try. That is only what the change can have broken, so
