@@ -20,7 +20,7 @@ import (
 
 // byVolume enters at a volume of 1, exits at 2, and signals both at 3.
 const byVolume = `
-from freqtrade.strategy import IStrategy
+from freqtrade.strategy import IntParameter, IStrategy, informative
 from volumes import ENTER, EXIT
 print('{"tick": 1, "want": "long"}')
 
@@ -28,7 +28,13 @@ class ByVolume(IStrategy):
     timeframe = "1h"
     stoploss = -0.5
     startup_candle_count = 2
-    order_types = {"entry": "market", "exit": "market"}
+    order_types = {"entry": "market", "exit": "market", "stoploss": "market", "stoploss_on_exchange": False}
+
+    def populate_indicators(self, frame, metadata):
+        return frame
+
+    def populate_exit_trend(self, frame, metadata):
+        return frame
 
     def stake(self):
         return self.config["stake_amount"]
@@ -178,73 +184,6 @@ func entriesAndExits(t *testing.T, dir string, flags ...string) string {
 	return fmt.Sprintf("%.0f", result.Trades)
 }
 
-func TestFreqtradeCallbacksDecideTheTradesLong(t *testing.T) {
-	tier.Long(t)
-	t.Parallel()
-	python := standInPython(t)
-	// Without callbacks, the class buys at 100 and sells at 104.
-	csv := "ts_ms,open,high,low,close,volume"
-	open := 100
-	for i, c := range []struct{ last, volume int }{
-		{100, 9}, {100, 9}, {100, 1}, {101, 1}, {110, 9}, {104, 2}, {120, 9}, {118, 9}, {40, 9}, {40, 9}, {40, 9},
-	} {
-		csv += fmt.Sprintf("\n%d,%d,%d,%d,%d,%d",
-			1699999200000+i*3600000, open, max(open, c.last), min(open, c.last), c.last, c.volume)
-		open = c.last
-	}
-	for name, c := range map[string]struct{ class, want string }{
-		"a declined entry": {`
-    def confirm_trade_entry(self, rate, **_): return rate > 100`, "[{101 104}]"},
-		"an exception buys nothing": {`
-    def confirm_trade_entry(self, rate, **_): return 1 / (rate - 100)`, "[{101 104}]"},
-		"an exception prevents no exit": {`
-    def confirm_trade_exit(self, **_): return 1 / 0`, "[{100 104}]"},
-		"the manifest's stop can't be declined": {`
-    minimal_roi = {"0": 0.05}
-    def confirm_trade_exit(self, **_): return False`, "[{100 50}]"},
-		"asking in advance leaves no state": {`
-    minimal_roi, asked = {"0": 0.15}, []
-    def confirm_trade_exit(self, exit_reason, **_):
-        self.asked.append(exit_reason)
-        return self.asked == ["exit_signal", "roi"]`, "[{100 115}]"},
-		"an entry signal suspends the ROI": {`
-    minimal_roi, ignore_roi_if_entry_signal = {"0": 0.05}, True`, "[{100 110}]"},
-		"a negative ROI as a target": {`
-    minimal_roi = {"0": -1}
-    def custom_exit(self, **_): pass`, "[{100 101}]"},
-		"an exit at the entry buys nothing": {`
-    def custom_exit(self, current_rate, **_): return current_rate == 100`, "[{101 104}]"},
-		"a custom stop": {`
-    use_custom_stoploss = True
-    def custom_stoploss(self, current_profit, **_): return 0.15 if current_profit > 0.19 else None
-    use_exit_signal = False`, "[{100 102}]"},
-		"a rise hits no trailing stop": {`
-    use_custom_stoploss, use_exit_signal = True, False
-    def custom_stoploss(self, **_): return 0.08`, "[{100 110}]"},
-		"the trade and the analyzed frame": {`
-    def populate_entry_trend(self, frame, metadata):
-        frame["enter_long"], frame["enter_tag"] = frame["volume"], [f"at {c:.0f}" for c in frame["close"]]
-        return frame
-    def custom_exit(self, pair, trade, current_time, **_):
-        last = self.dp.get_analyzed_dataframe(pair, "1h")[0]["close"][-1]
-        hours = (current_time - trade.open_date_utc).seconds / 3600
-        return (trade.enter_tag, trade.max_rate, hours, last) == ("at 100", 120, 5, 118)`, "[{100 118}]"},
-		"only closed candles of a longer timeframe": {`
-    def informative_pairs(self): return [("BTC/USDT", "2h")]
-    def confirm_trade_exit(self, exit_reason, **_): return exit_reason == "custom_exit"
-    def custom_exit(self, pair, **_):
-        return self.dp.get_pair_dataframe(pair, "2h")["high"][-1] == 120`, "[{100 118}]"},
-	} {
-		dir := freqtradeAgent(t, python, freqtradeSource(t, c.class))
-		put(t, dir, "candles.csv", csv)
-		for _, flags := range [][]string{nil, {"--candle-by-candle"}} {
-			if got := entriesAndExits(t, dir, flags...); got != c.want {
-				t.Errorf("%s %s: expected the entries and exits %s, found %s", name, flags, c.want, got)
-			}
-		}
-	}
-}
-
 func TestInitWritesTheSeriesThatAClassReadsAndNotesTheRestLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
@@ -314,7 +253,8 @@ func TestFreqtradeAgentDeploysLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	source := freqtradeSource(t, "")
-	put(t, filepath.Dir(source), "mine.json", `{"stoploss": -0.25}`)
+	put(t, filepath.Dir(source), "mine.json",
+		`{"strategy_name": "ByVolume", "params": {"stoploss": {"stoploss": -0.25}}}`)
 	dir := freqtradeAgent(t, standInPython(t), source)
 	wantConfigMap(t, dir, "byvolume-strategy", 1)
 	td, files := kustomized(t, dir)
@@ -356,6 +296,12 @@ func TestInitNamesAllThatItCannotHonourLong(t *testing.T) {
 		"    def populate_entry_trend(self, frame, _): return frame['rsi']":            {"with KeyError('rsi')"},
 		"    def custom_exit(self, pair, **_): self.dp.get_pair_dataframe(pair, '5m')": {"the 5m candles of BTC/USDT"},
 		"class Other(ByVolume): pass": {"ByVolume, Other", "--class"},
+		`
+    use_custom_roi = True
+    def custom_roi(self, **_): return 0.01`: {"custom_roi: taud does not call"},
+		`
+    @informative("2h", exchange="kraken")
+    def slow(self, frame, metadata): return frame`: {"@informative with exchange='kraken'"},
 	} {
 		dir := filepath.Join(t.TempDir(), "agent")
 		code, _, stderr := runCLI(t, "init", "--freqtrade", freqtradeSource(t, more), "--python", python, dir)

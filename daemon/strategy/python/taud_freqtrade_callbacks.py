@@ -6,6 +6,7 @@ freqtrade decides within the coming candle is sent in advance, as a stop and a t
 import contextlib
 import copy
 import functools
+import inspect
 import math
 
 from taud_freqtrade_checks import Refused, warn, words
@@ -28,6 +29,8 @@ class Callbacks:
         self.defined = set(source.callbacks)
         if "custom_sell" in self.defined:
             self.defined.add("custom_exit")  # which calls it
+        self.stops_after_fill = ("custom_stoploss" in self.defined
+                                 and "after_fill" in inspect.getfullargspec(strategy.custom_stoploss).args)
         self.declines = source.declines_exits()
         self.owns_roi = owns_roi(strategy, source)
         self.state = {name: state_of(source, name) for name in source.callbacks}
@@ -133,7 +136,7 @@ class Callbacks:
         """
         before = trade.stop_loss
         self.move_to(self.now - self.step)
-        if first and getattr(self.strategy, "_ft_stop_uses_after_fill", False):
+        if first and self.stops_after_fill:
             self.raise_stop(trade, trade.open_rate, after_fill=True)
         self.raise_stop(trade, self.candles["high"][i])
         reached = trade.stop_loss > before and trade.stop_loss >= self.candles["close"][i]
@@ -171,7 +174,8 @@ class Callbacks:
 
     def roi_rate(self, trade, rate, entering):
         minutes = (self.now - round(trade.open_date_utc.timestamp() * 1000)) // MINUTE
-        _, roi = self.strategy.min_roi_reached_entry(minutes)
+        table = self.strategy.minimal_roi
+        roi = table.get(max((age for age in table if int(age) <= minutes), key=int, default=None))
         if roi is None or entering and self.strategy.ignore_roi_if_entry_signal:
             return math.inf
         return max(self.rate_for(trade, roi), rate / OUT_OF_REACH)  # an ROI of -1 is no valid price

@@ -23,7 +23,8 @@ UNUSED = {
                    "and spec.risk.exchangeStop keeps a stop at the exchange",
     "order_time_in_force": "taud's orders are immediate-or-cancel",
     **dict.fromkeys(("unfilledtimeout", "check_entry_timeout", "check_exit_timeout", "check_buy_timeout",
-                     "check_sell_timeout", "adjust_entry_price"), "taud's orders never rest"),
+                     "check_sell_timeout", "adjust_entry_price", "adjust_exit_price", "adjust_order_price"),
+                    "taud's orders never rest"),
     "ignore_buying_expired_candle_after": "taud has its own limit for a stale candle",
     "max_open_trades": "an agent holds one position in one pair",
     "stake_amount": "spec.economics sets the size of a buy",
@@ -33,6 +34,7 @@ UNUSED = {
 # What freqtrade uses only if a setting is on.
 SWITCHES = {
     "custom_stoploss": "use_custom_stoploss",
+    "custom_roi": "use_custom_roi",
     "custom_exit": "use_exit_signal",
     "custom_sell": "use_exit_signal",
     "adjust_trade_position": "position_adjustment_enable",
@@ -45,6 +47,8 @@ ADVICE = {
     "can_short": "taud does not sell short; set it to False to trade only the long signals",
     **dict.fromkeys(("position_adjustment_enable", "adjust_trade_position", "max_entry_position_adjustment"),
                     "a position is one buy; remove it"),
+    **dict.fromkeys(("use_custom_roi", "custom_roi"),
+                    "taud does not call custom_roi; remove it, and compare current_profit in custom_exit"),
     "custom_stake_amount": "remove it, and set the size in spec.economics",
 }
 OTHER_ADVICE = "taud does not use it; remove it, and express it as a signal, in custom_exit or in spec.risk.rules"

@@ -143,6 +143,16 @@ class Provider:
 
     historic_ohlcv = get_pair_dataframe
 
+    # freqtrade's @informative calls these two in place of the public methods.
+    def _market(self, pair, exchange_name=None):
+        return self.market(pair)
+
+    def _get_pair_dataframe(self, pair, timeframe=None, candle_type="", exchange_name=None):
+        if exchange_name:
+            self._deny(f"@informative with exchange={exchange_name!r}: all candles come from the agent's own source; "
+                       "remove that argument")
+        return self.get_pair_dataframe(pair, timeframe, candle_type)
+
     def _find(self, pair, timeframe):
         what = f"the {timeframe} candles of {pair}"
         if self._candles is None:
