@@ -36,7 +36,6 @@ var given = map[string]string{
 	"docs/reference/troubleshooting.md": "taud init agent\ncd agent\ntaud run",
 	"docs/strategies/backtest.md":       crossover,
 	"docs/reference/data.md":            crossover,
-	"docs/reference/python.md":          crossover,
 	"docs/kubernetes/recovery.md":       "taud init agent\ncd agent\ntaud run\nctrl_c",
 	"docs/trading/daily.md":             runningFlat,
 }
