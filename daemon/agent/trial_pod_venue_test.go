@@ -3,13 +3,17 @@ package agent
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
@@ -55,6 +59,37 @@ func TestTrialOfTheVenuePassesOnlyIfTheExchangeWouldSell(t *testing.T) {
 			if orders := s.Orders(); len(orders) > 0 {
 				t.Errorf("want no order, got %+v", orders)
 			}
+		})
+	}
+}
+
+func TestTrialOfBinancePassesOnlyIfItWouldSell(t *testing.T) {
+	t.Parallel()
+	for request, want := range map[string]string{
+		"GET /nothing":            "<nil>",
+		"GET /api/v3/account":     "is unavailable",
+		"POST /api/v3/order/test": "a test sell has failed",
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			s := binancetest.New("key", "secret", time.Now)
+			s.With(func(s *binancetest.State) {
+				s.Balances["ETH"] = 2 * fixed.One
+				s.Faults = []binancetest.Fault{{Request: request, Lasting: true, Status: http.StatusServiceUnavailable}}
+			})
+			server := httptest.NewServer(s)
+			defer server.Close()
+			dir := folder(t, configtest.Live, "market: ETH/USDT",
+				fmt.Sprintf("oracle: {sources: [{name: a, http: {url: %q, price: $.p}}]}", nobodyListens),
+				fmt.Sprintf("venue: {binance: {url: %q, secretRef: {name: secret}}}", server.URL))
+			put(t, secretOf(dir), credential.APIKey, "key")
+			put(t, secretOf(dir), credential.PrivateKey, "secret")
+			put(t, secretOf(dir), "allowed-hosts", "127.0.0.1")
+			setup, err := load(dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			expectMatch(t, setup.Trial(t.Context(), TrialChecks{Parts: []string{"venue"}, Position: "2"}), want)
 		})
 	}
 }
