@@ -89,3 +89,13 @@ func TestPaperReportDoesNotOutlastALostStatefulSet(t *testing.T) {
 		t.Error("want the Lease reset for the Live ledger, got it kept with the Paper position")
 	}
 }
+
+func TestOrphanedPaperPodEndsBeforeTheLiveTemplateIsApplied(t *testing.T) {
+	s := plantest.New(t)
+	s.Pod.Annotations[desired.AnnotationLedger] = desired.LedgerFolder(s.TD)
+	s.NoSet = true
+	plantest.OnKraken("kraken")(&s.TD.Spec)
+	if p := plan.Decide(s.Observed()); p.Template != nil || p.DeletePod != s.Pod.UID {
+		t.Errorf("want no template and the pod's deletion, got %+v", p)
+	}
+}

@@ -73,6 +73,10 @@ func TestNewVersionWaitsOnlyForADaemonThatCanGuard(t *testing.T) {
 		}, rescued},
 		{"its deletion waits", "SellNotPermitted", (*plantest.Scene).Delete, rescued},
 		{"silent for a while", "SourceDown", silentFor(plan.LongestStart - time.Second), waits},
+		{"an old pod, silent for a while", "SourceDown", func(s *plantest.Scene) {
+			s.Pod.CreationTimestamp.Time = s.Now.Add(-time.Hour)
+			s.Now = s.Now.Add(plan.LongestStart - time.Second)
+		}, waits},
 		{"silent for long", "SourceDown", silentFor(plan.LongestStart), rescued},
 		{"no pod for a while", "SourceDown", noPodFor(plan.LongestFailure - time.Second), waits},
 		{"no pod for long", "SourceDown", noPodFor(plan.LongestFailure), rescued},
