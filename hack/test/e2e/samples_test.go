@@ -85,7 +85,7 @@ func binanceDemo(s story, _ *internet) { s.run("kubectl apply --dry-run=server -
 // machine that starts ten agents at once. The tests of taud run it.
 func originalDaemon(s story, _ *internet) { s.run("kubectl apply --dry-run=server -f agent.yaml") }
 
-// aiModel only has the manifests admitted, because the test of docs/kubernetes/model.md runs them.
+// aiModel only has the manifests admitted, because the test of docs/strategies/mcp.md runs them.
 func aiModel(s story, _ *internet) { s.run("kubectl apply --dry-run=server -f .") }
 
 // riskPolicy has the agents admitted, and the kill switch seen by the operator. It starts no pod,

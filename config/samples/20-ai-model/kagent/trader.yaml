@@ -1,5 +1,5 @@
 # kagent lets a language model decide once an hour. These resources are in kagent's namespace, where its
-# ModelConfig is. They need a Secret ai-inbox there: see docs/kubernetes/model.md.
+# ModelConfig is. They need a Secret ai-inbox there: see docs/strategies/mcp.md.
 apiVersion: kagent.dev/v1alpha2
 kind: RemoteMCPServer
 metadata: {name: ai, namespace: kagent}
