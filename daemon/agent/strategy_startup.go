@@ -108,6 +108,7 @@ func (d *daemon) listenForProposals() (*strategy.Inbox, error) {
 	}
 	d.closers.add(proposalInbox, "the inbox", inbox.Close)
 	inbox.AgentID = d.stateFolder.id()
+	inbox.Market = c.Venue.Symbol()
 	inbox.OnUnauthorized = d.server.Metrics().InboxUnauthorized
 	inbox.OnSignal = d.server.NoteSignal
 	link := &mcp.Local{

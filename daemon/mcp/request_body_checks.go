@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
 // This file inspects the body of a request before the SDK parses it.
@@ -29,14 +30,16 @@ func proposesFlat(body []byte) bool {
 	var message struct {
 		Params struct {
 			Name      string
-			Arguments struct{ Want core.Want }
+			Arguments json.RawMessage
 		}
 	}
 	// This runs before the rate limit, so most of a flood should not be parsed.
-	if !bytes.Contains(body, []byte(`"flat"`)) || json.Unmarshal(body, &message) != nil {
+	lower := bytes.ToLower(body)
+	mayBeExit := bytes.Contains(lower, []byte("flat")) || bytes.Contains(lower, []byte("sell"))
+	if !mayBeExit || json.Unmarshal(body, &message) != nil {
 		return false
 	}
-	return message.Params.Name == "propose" && message.Params.Arguments.Want == core.Flat
+	return message.Params.Name == "propose" && strategy.WantIn(message.Params.Arguments) == core.Flat
 }
 
 // isOneMessage reports whether body is one JSON object of at most maxDepth levels. A batch is not,

@@ -15,6 +15,7 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
 // This file adapts the arguments of every tool before the SDK validates them. Some models send null
@@ -23,7 +24,10 @@ import (
 // it would be larger or less guarded than the model meant.
 
 // properties are the arguments in a tool's schema, by name.
-type properties map[string]struct{ Type string }
+type properties map[string]struct {
+	Type string
+	Enum []string
+}
 
 // adaptArguments normalizes the arguments of a tool call, and rewords the SDK's errors about them.
 func adaptArguments(next sdk.MethodHandler) sdk.MethodHandler {
@@ -68,6 +72,12 @@ func (p properties) normalize(text json.RawMessage) json.RawMessage {
 	}
 	arguments := map[string]json.RawMessage{}
 	for name, value := range sent {
+		if lower := strings.ToLower(name); p[lower].Type != "" && sent[lower] == nil {
+			name = lower
+		}
+		if name == "id" && decimalString.Match(jsonString(string(value))) {
+			value = jsonString(string(value))
+		}
 		isNumber := p[name].Type == "number" || p[name].Type == "integer"
 		if isNumber && decimalString.Match(value) {
 			value = value[1 : len(value)-1]
@@ -76,35 +86,68 @@ func (p properties) normalize(text json.RawMessage) json.RawMessage {
 			arguments[name] = value
 		}
 	}
-	if _, proposes := p["want"]; proposes {
-		completeExit(arguments)
+	p.respellMarket(arguments)
+	if _, proposes := p["want"]; proposes && arguments["want"] != nil {
+		want := strategy.WantIn(text)
+		if want != "" || strategy.WantIn(fmt.Appendf(nil, `{"want":%s}`, arguments["want"])) != "" {
+			arguments["want"] = jsonString(string(want)) // The SDK refuses the empty one of a doubtful call.
+		}
+		p.completeExit(want, arguments)
 	}
 	text, _ = json.Marshal(arguments) // Each value is valid JSON.
 	return text
 }
 
+func jsonString(text string) json.RawMessage {
+	quoted, _ := json.Marshal(text) // a string never fails
+	return quoted
+}
+
+// respellMarket replaces a market's name, such as ETHUSD, with the one that the schema lists.
+func (p properties) respellMarket(arguments map[string]json.RawMessage) {
+	var named string
+	_ = json.Unmarshal(arguments["market"], &named) // The SDK refuses another type.
+	meant := slices.DeleteFunc(slices.Clone(p["market"].Enum), func(market string) bool {
+		return !strategy.NamesMarket(named, market)
+	})
+	if len(meant) == 1 {
+		arguments["market"] = jsonString(meant[0])
+	}
+}
+
+// qualifier matches the name of an unknown argument that may restrict a sale to a part, a price, a
+// market or a condition. Such a call is refused, and the model can read why.
+var qualifier = regexp.MustCompile(`(?i)size|amount|hold|share|percent|pct|fraction|part|portion|quantity|qty|` +
+	`contracts|volume|price|limit|stop|target|profit|above|below|market|symbol|ticker|pair|coin|asset|` +
+	`dry|when|after|condition`)
+
+// validID matches what the schema of propose accepts as an id.
+var validID = regexp.MustCompile(fmt.Sprintf(`^[!-~]{1,%d}$`, core.MaxProposalID))
+
 // blank matches the JSON values with which a model fills an argument that it does not use.
 var blank = regexp.MustCompile(`^("\s*"|"0[smhd]?"|-?0(\.0+)?|false)$`)
 
-// completeExit drops the blank arguments of a flat or a keep, and adds the id and the reason that
-// it lacks, so that none of them prevents a sale.
+// completeExit drops the blank arguments of a flat or a keep, and the needless ones of a flat. It
+// supplies a valid id and reason, so that none of these slips prevents a sale.
 // A long must bring its own id, or a retry could buy twice.
-func completeExit(arguments map[string]json.RawMessage) {
-	var want core.Want
-	_ = json.Unmarshal(arguments["want"], &want) // The SDK refuses an invalid one.
+func (p properties) completeExit(want core.Want, arguments map[string]json.RawMessage) {
 	if want != core.Flat && want != core.Keep {
 		return
 	}
 	maps.DeleteFunc(arguments, func(name string, value json.RawMessage) bool {
 		isID := name == "id" && strings.HasPrefix(string(value), `"0`)
 		mayMeanSellAll := name == "hold" && want == core.Keep && string(value) != `""`
-		return blank.Match(value) && !isID && !mayMeanSellAll
+		needless := want == core.Flat && p[name].Type == "" && !qualifier.MatchString(name)
+		return needless || blank.Match(value) && !isID && !mayMeanSellAll
 	})
-	if arguments["id"] == nil {
-		arguments["id"] = fmt.Appendf(nil, "%q", rand.Text())
+	var id, why string
+	if json.Unmarshal(arguments["id"], &id) != nil {
+		arguments["id"] = jsonString(rand.Text())
+	} else if !validID.MatchString(id) {
+		arguments["id"] = jsonString(strategy.SubstituteID([]byte(id)))
 	}
-	if arguments["why"] == nil {
-		arguments["why"] = json.RawMessage(`""`)
+	if json.Unmarshal(arguments["why"], &why) != nil {
+		arguments["why"] = jsonString(string(arguments["why"]))
 	}
 }
 

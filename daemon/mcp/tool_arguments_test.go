@@ -40,6 +40,8 @@ func TestSaleIsNotPreventedByANullOrALongReason(t *testing.T) {
 		{`"want": "keep", "hold": 0.5, ` + blanks, "pending", "0.5"},
 		{`"want": "flat", "hold": null, ` + nulls, "pending", "0"},
 		{`"want": "keep", "hold": "0.5", ` + nulls, "pending", "0.5"},
+		{`"Want": " SELL", "id": 1736000000, "why": 5, "confidence": 0.9, "market": "ethusd"`, "pending", "0"},
+		{`"want": "flat", "id": "exit of today"`, "pending", "0"},
 		{`"want": "flat", "size": "1", "why": "` + strings.Repeat("é", 20_000) + `"`, "cut to 280 characters", "0"},
 	} {
 		r := newRig(t)
@@ -81,6 +83,9 @@ func TestDoubtfulProposalIsRefused(t *testing.T) {
 		`"want": "long", "id": null`:                 `"id"`,
 		`"want": "long", "id": "a", "amount": 0.009`: "less than 0.01 USD. The amount is in USD, not in ETH",
 		`"want": "long", "id": "a", "size": 0.00009`: "less than 0.01 USD",
+		`"want": "keep", "want": "flat"`:             "want",
+		`"want": "flat", "percent": 50`:              "percent",
+		`"want": "flat", "market": "ETHUSDT"`:        "market must be ETH/USD",
 		`"want": "flat", "stop": "90"`:               "takes no stop or target",
 		`"want": "flat", "target": "120"`:            "takes no stop or target",
 		`"want": "flat", "hold": "0.5"`:              "hold: expected only with want keep",

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -58,6 +59,8 @@ type Options struct {
 type Server struct {
 	// refusedSignal is the argument of the last NoteSignal, or nil.
 	refusedSignal atomic.Pointer[string]
+	// unreportedRefusal is the last refusal, until a report has listed it.
+	unreportedRefusal atomic.Pointer[string]
 
 	http     *http.Server
 	mux      *http.ServeMux
@@ -130,8 +133,22 @@ func (s *Server) Addr() net.Addr { return s.listener.Addr() }
 // WatchInbox makes NotListening cover the inbox's listener too.
 func (s *Server) WatchInbox(l *httpx.Listener) { s.inbox.Store(l) }
 
-// NoteSignal sets the problem SignalRefused for the next reports. An empty refusal ends it.
-func (s *Server) NoteSignal(refusal string) { s.refusedSignal.Store(&refusal) }
+// NoteSignal sets the problem SignalRefused for the next reports. An empty refusal ends it, but
+// only after one report, so that the owner learns of a lost exit that a valid signal follows at once.
+func (s *Server) NoteSignal(refusal string) {
+	s.refusedSignal.Store(&refusal)
+	if refusal != "" {
+		s.unreportedRefusal.Store(&refusal)
+	}
+}
+
+// takeRefusal returns the detail of SignalRefused for one report, or "".
+func (s *Server) takeRefusal() string {
+	if refusal := cmp.Or(s.unreportedRefusal.Swap(nil), s.refusedSignal.Load()); refusal != nil {
+		return *refusal
+	}
+	return ""
+}
 
 // NotListening returns why the server or the inbox can't listen, or "".
 func (s *Server) NotListening() string {

@@ -1,9 +1,7 @@
 package strategy
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -22,10 +20,6 @@ import (
 // An unknown key or an invalid value voids a long, because it may be a mistyped size or stop. A
 // flat or a keep still counts, and core.Proposal.Ignored describes the fault. No text quotes a
 // value, because a response may come from a service with restricted access.
-
-// signal holds the fields of a signal, by their keys in lower case. A number is a json.Number, or a
-// string as in a form.
-type signal map[string]any
 
 // signalKeys are the keys of a signal. Each transport has a few more of its own.
 var signalKeys = []string{"want", "size", "amount", "below", "valid", "hold", "stop", "target", "why"}
@@ -48,38 +42,58 @@ var errFlatSize = errors.New("size: ignored, because a flat sells the whole posi
 // secret token.
 var plainKey = regexp.MustCompile(`^[a-z_][a-z0-9_-]{0,19}$`)
 
-// decodeSignal decodes a JSON object.
-func decodeSignal(text []byte) (signal, error) {
-	d := json.NewDecoder(bytes.NewReader(text))
-	d.UseNumber()
-	var fields map[string]any
-	if err := d.Decode(&fields); err != nil {
-		return nil, err
+// partialExitKeys are the keys with which a sender may ask to sell only a part: ours, and those that are common
+// in the alerts for other trading bots.
+var partialExitKeys = []string{"size", "amount", "hold", "share", "percent", "quantity", "qty", "contracts"}
+
+// want returns the target position. taud sells only what it holds, so short and sell are a flat. A buy
+// is no long, because it may close the sender's short.
+func (s signal) want() (core.Want, error) {
+	word, err := s.text("want")
+	if err != nil {
+		return "", err
 	}
-	if len(bytes.TrimSpace(text[d.InputOffset():])) > 0 {
-		return nil, errors.New("unexpected text after the object")
+	switch want := core.Want(word); want {
+	case core.Long, core.Flat, core.Keep:
+		return want, nil
+	case "short":
+		return core.Flat, nil
+	case "sell":
+		for _, key := range partialExitKeys {
+			if s[key] != nil {
+				return "", fmt.Errorf("%s: expected none with want sell, which sells the whole position; "+
+					`to sell half of it, send {"want": "keep", "hold": 0.5}`, key)
+			}
+		}
+		return core.Flat, nil
 	}
-	return newSignal(fields), nil
+	return "", errWant
 }
 
-func newSignal(fields map[string]any) signal {
-	s := signal{}
-	for _, key := range slices.Sorted(maps.Keys(fields)) { // of two spellings, the lower case wins
-		s[strings.ToLower(key)] = fields[key]
+// isExit reports whether the signal asks to sell the whole position.
+func (s signal) isExit() bool {
+	want, _ := s.want() // empty if it is invalid
+	return want == core.Flat
+}
+
+// WantIn returns the target position in the arguments of a model's call. It is empty if they have none,
+// or leave a doubt. It is also empty for short, because the model must learn that it has opened none.
+func WantIn(object []byte) core.Want {
+	s, _ := decodeSignal(object) // An invalid object has no fields.
+	if s["want"] == "short" {
+		return ""
 	}
-	return s
+	want, _ := s.want() // empty if it is invalid
+	return want
 }
 
 // proposal validates the signal. transportKeys are allowed too, and left to the caller.
 func (s signal) proposal(transportKeys ...string) (core.Proposal, error) {
-	want, err := s.text("want")
+	want, err := s.want()
 	if err != nil {
 		return core.Proposal{}, err
 	}
-	p := core.Proposal{Want: core.Want(want)}
-	if p.Want != core.Long && p.Want != core.Flat && p.Want != core.Keep {
-		return core.Proposal{}, errWant
-	}
+	p := core.Proposal{Want: want}
 	var sizeErr, stopErr, targetErr error
 	switch {
 	case p.Want == core.Long:
@@ -168,13 +182,20 @@ func (s signal) checkKeys(transportKeys []string) error {
 	return nil
 }
 
-// text returns a string, or "" if it is missing.
+// text returns a string, or "" if it is missing. A badly encoded one is returned with its error.
 func (s signal) text(key string) (string, error) {
-	text, ok := s[key].(string)
-	if !ok && s[key] != nil {
-		return "", fmt.Errorf("%s: expected a string, found a value of another type", key)
+	switch value := s[key].(type) {
+	case nil:
+		return "", nil
+	case string:
+		return value, nil
+	case badlyEncoded:
+		return string(value), fmt.Errorf("%s: expected %%25 for a percent sign and %%3B for a semicolon in a form, "+
+			"found one that is not encoded", key)
+	case conflict:
+		return "", fmt.Errorf("%s: expected one value, found different ones", key)
 	}
-	return text, nil
+	return "", fmt.Errorf("%s: expected a string, found a value of another type", key)
 }
 
 // number returns a number above 0 and at most limit, or 0 if it is missing. Digits after the ninth

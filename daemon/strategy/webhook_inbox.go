@@ -2,8 +2,6 @@ package strategy
 
 import (
 	"crypto/rand"
-	"crypto/sha256"
-	"crypto/subtle"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,7 +9,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -33,8 +30,10 @@ const (
 	// also leave room for one that raises a stop or sells a part.
 	maxKeeps     = maxQueued - 2
 	maxIdleKeeps = maxKeeps - 2
-	// maxPushed bounds the body of a pushed proposal, in bytes, and maxID its ID.
+	// maxPushed bounds the body of a pushed proposal, in bytes, and maxID its ID. A flat may have
+	// maxExit, so that a long comment does not prevent a sale.
 	maxPushed = 16 << 10
+	maxExit   = 256 << 10
 	maxID     = core.MaxProposalID
 	// After freeGuesses requests without the token in a minute, each further one waits guessDelay for
 	// its response. Valid signals never wait: a lockout would let anyone block an exit.
@@ -58,6 +57,8 @@ type Inbox struct {
 	Fence func() error
 	// AgentID, if set before the first Expect, is the one value of httpx.AgentHeader that is served.
 	AgentID string
+	// Market, if set before the first Expect, is the only market that a signal may name.
+	Market string
 	// MCP, if set before the first Expect, serves the requests for /mcp that carry the token. It
 	// does not see the token.
 	MCP http.Handler
@@ -71,6 +72,7 @@ type Inbox struct {
 	release func() error
 	log     logr.Logger
 	begin   sync.Once
+	exposed sync.Once // warns of the reading token in a URL
 	// refusals limits how often a refused signal is logged, and tokenErrors an unreadable token.
 	refusals, tokenErrors rate.Sometimes
 	futile                *rate.Limiter
@@ -258,7 +260,13 @@ type Reply struct {
 	Warning string `json:"warning,omitempty"`
 	// Duplicate is set if the proposal was ignored because its ID was seen before.
 	Duplicate bool `json:"duplicate,omitempty"`
+
+	// otherBuy is set for a long in another market, and lostExit for a flat whose ID is a duplicate,
+	// while the position is still held.
+	otherBuy, lostExit bool
 }
+
+const duplicateMessage = "ignored, because this is a duplicate id"
 
 // IsMCPPath reports whether path, without the agent's name, is that of the MCP endpoint. The endpoint
 // is outside /inbox/, which an Ingress may publish for webhooks.
@@ -266,7 +274,8 @@ func IsMCPPath(path string) bool { return path == "/mcp" || path == "/mcp/" }
 
 // ServeHTTP checks the token, and then accepts one proposal or passes the request on to MCP.
 func (i *Inbox) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if !i.authenticate(w, r) {
+	granted := i.authenticate(w, r)
+	if granted == noAccess {
 		return
 	}
 	httpx.Trust(r)
@@ -281,27 +290,10 @@ func (i *Inbox) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if queuedNothing && !i.futile.Allow() {
 		httpx.Delay(r, guessDelay)
 	}
-	i.respond(w, status, response)
-}
-
-// authenticate reports whether a request carries the token. If not, it responds.
-func (i *Inbox) authenticate(w http.ResponseWriter, r *http.Request) bool {
-	ok, err := i.authorized(r)
-	switch {
-	case err != nil:
-		i.tokenErrors.Do(func() { i.log.Error(err, "proposal denied: the inbox's token is unavailable") })
-		i.respond(w, http.StatusServiceUnavailable, Reply{
-			Error: "the token of spec.strategy.inbox.secretRef is not readable. See the daemon's log",
-		})
-	case !ok:
-		i.throttle(r)
-		text := `missing or invalid token. Send it in the header "Authorization: Bearer TOKEN"`
-		if !IsMCPPath(r.URL.Path) {
-			text += " or as the path /TOKEN"
-		}
-		i.respond(w, http.StatusUnauthorized, Reply{Error: text})
+	if granted == proposeOnly {
+		response = response.receipt()
 	}
-	return ok
+	i.respond(w, status, response)
 }
 
 func (i *Inbox) respond(w http.ResponseWriter, status int, response Reply) {
@@ -329,17 +321,24 @@ func (i *Inbox) receive(w http.ResponseWriter, r *http.Request) (status int, _ R
 		return status, response
 	}
 	// The sender is usually a machine, so nobody reads the response. A lost exit would go unnoticed.
-	if response.Error != "" {
-		i.refusals.Do(func() { logging.Warn(i.log, "a pushed signal was refused", "error", response.Error) })
+	refusal := response.Error
+	if response.lostExit {
+		refusal = fmt.Sprintf("id: expected a new one for each signal, found %s again, so nothing is sold",
+			quoted(response.ID))
 	}
-	i.noteSignal(response.Error)
+	if refusal != "" {
+		i.refusals.Do(func() { logging.Warn(i.log, "a pushed signal was refused", "error", refusal) })
+	}
+	if !response.otherBuy { // It must neither end the problem, nor hide the lost exit that follows it.
+		i.noteSignal(refusal)
+	}
 	return status, response
 }
 
 // readSignal parses and queues the body of an authorized request.
 func (i *Inbox) readSignal(w http.ResponseWriter, r *http.Request) (status int, _ Reply) {
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxPushed))
-	if errors.As(err, new(*http.MaxBytesError)) {
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxExit))
+	if errors.As(err, new(*http.MaxBytesError)) || len(body) > maxPushed && !i.isFlat(body) {
 		return http.StatusRequestEntityTooLarge, Reply{Error: fmt.Sprintf("the body exceeds %d bytes", maxPushed)}
 	}
 	if err != nil {
@@ -354,6 +353,11 @@ func (i *Inbox) readSignal(w http.ResponseWriter, r *http.Request) (status int, 
 	return status, response
 }
 
+func (i *Inbox) isFlat(body []byte) bool {
+	p, _ := parsePushed(body, i.Market) // It is zero if the body is invalid.
+	return p.Want == core.Flat
+}
+
 func isJSONRPC(body []byte) bool {
 	var message struct{ JSONRPC string }
 	return json.Unmarshal(body, &message) == nil && message.JSONRPC != ""
@@ -362,53 +366,14 @@ func isJSONRPC(body []byte) bool {
 // Push queues the proposal of an authenticated sender, and returns an HTTP status code. It does not
 // call OnSignal: a model reads its own errors, and its success must not hide a webhook's lost exit.
 func (i *Inbox) Push(body []byte) (status int, _ Reply) {
-	p, err := ParsePushed(body)
+	p, err := parsePushed(body, i.Market)
 	if err != nil {
-		return http.StatusBadRequest, Reply{Error: err.Error()}
+		return http.StatusBadRequest, Reply{Error: err.Error(), otherBuy: errors.Is(err, errOtherBuy)}
 	}
 	if p.ID == "" {
 		p.ID = rand.Text() // a proposal without an ID is always a new one
 	}
 	return i.take(p)
-}
-
-// throttle counts a request without the token, logs the first of each minute, and delays those
-// beyond freeGuesses. It logs no part of the request, which may hold a mistyped token.
-func (i *Inbox) throttle(r *http.Request) {
-	if i.OnUnauthorized != nil {
-		i.OnUnauthorized()
-	}
-	i.mu.Lock()
-	if time.Since(i.since) >= time.Minute {
-		i.guesses = 0
-		i.since = time.Now()
-	}
-	i.guesses++
-	n := i.guesses
-	i.mu.Unlock()
-	if n == 1 {
-		i.log.Info("denied a request with a missing or invalid token; logged at most once a minute",
-			"from", r.RemoteAddr)
-	}
-	if n > freeGuesses {
-		httpx.Delay(r, guessDelay)
-	}
-}
-
-// authorized reports whether a request carries the token. The comparison is constant-time.
-func (i *Inbox) authorized(r *http.Request) (bool, error) {
-	token, err := i.token.Expected()
-	if err != nil {
-		return false, err
-	}
-	want := sha256.Sum256([]byte(token.Reveal()))
-	scheme, shown, _ := strings.Cut(r.Header.Get("Authorization"), " ")
-	if !strings.EqualFold(scheme, "Bearer") {
-		// An Ingress for several services may pass on the path /inbox/TOKEN.
-		shown = strings.TrimPrefix(strings.TrimPrefix(r.URL.Path, "/inbox/"), "/")
-	}
-	got := sha256.Sum256([]byte(shown))
-	return subtle.ConstantTimeCompare(want[:], got[:]) == 1, nil
 }
 
 // take queues a proposal for the next tick, and reports what will happen. While the queue is full,
@@ -425,7 +390,8 @@ func (i *Inbox) take(p core.Proposal) (status int, _ Reply) {
 		return http.StatusServiceUnavailable, Reply{Error: fencedError}
 	case slices.Contains(i.next.Seen, core.ProposalDigest(p.ID)) ||
 		slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.ID == p.ID }):
-		response.Message = "ignored, because this is a duplicate id"
+		response.Message = duplicateMessage
+		response.lostExit = p.Want == core.Flat && i.next.Held && !leaves
 		response.Duplicate = true
 		return http.StatusAccepted, response
 	case len(i.waiting) >= maxQueued && (leaves || p.Want != core.Flat):

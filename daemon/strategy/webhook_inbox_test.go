@@ -114,7 +114,7 @@ func TestSenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
 			`400 {"error":"want: expected long, flat or keep, found nothing`},
 		{"broken JSON", "POST", "/" + token, "", `{"want":"long"`,
 			`400 {"error":"invalid JSON, expected a body such as {`},
-		{"a number for an id", "POST", "/" + token, "", `{"want":"long","id":7}`,
+		{"a list for an id", "POST", "/" + token, "", `{"want":"long","id":[7]}`,
 			`400 {"error":"id: expected a string`},
 		{"too long an id", "POST", "/" + token, "", `{"want":"long","id":"` + strings.Repeat("x", 101) + `"}`,
 			`400 {"error":"id: expected at most 100`},
@@ -249,6 +249,7 @@ func TestSlowSendersHoldUpNobody(t *testing.T) {
 func FuzzParsePushed(f *testing.F) {
 	for _, body := range []string{
 		`{"want":"long","id":"a","why":"b"}`, "want=flat&id=7", `{"want":"short"}`, "long", `{"want":{}}`, "%",
+		`{"want":"flat","why":"a "b""}`, "--a\r\n\r\nb\r\n--a--",
 	} {
 		f.Add([]byte(body))
 	}
@@ -360,7 +361,7 @@ func TestInboxReportsOnlyWhatASenderWithTheTokenPosts(t *testing.T) {
 	i.Expect(strategy.Next{Tick: 1})
 	push(t, i, "POST", "/wrong", "", "want=close")
 	push(t, i, "GET", "/"+token, "", "")
-	push(t, i, "POST", "/"+token, "", `{"want":"flat","id":7}`)
+	push(t, i, "POST", "/"+token, "", `{"want":"long","id":[7]}`)
 	push(t, i, "POST", "/"+token, "", strings.Repeat(" ", 20_000))
 	push(t, i, "POST", "/"+token, "", "want=flat")
 	var got []string
@@ -376,7 +377,7 @@ func TestInboxReportsOnlyWhatASenderWithTheTokenPosts(t *testing.T) {
 func TestRefusalOutlastsARestartUntilAValidSignal(t *testing.T) {
 	_, file := inbox(t, strategy.Next{})
 	for n, run := range []struct{ restored, pushed string }{
-		{"", `{"want":"flat","id":7}`},
+		{"", `{"want":"long","id":[7]}`},
 		{"id: expected a string, found a value of another type", "want=keep"},
 		{"", "want=keep"},
 	} {

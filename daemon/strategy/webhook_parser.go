@@ -2,9 +2,11 @@ package strategy
 
 import (
 	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"net/url"
 	"strconv"
 	"strings"
 	"unicode"
@@ -13,63 +15,134 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// This file parses the body of a webhook.
-
-// partialExitKeys are the keys with which a sender may ask to sell only a part: ours, and those that are common
-// in the alerts for other trading bots.
-var partialExitKeys = []string{"size", "amount", "hold", "share", "percent", "quantity", "qty", "contracts"}
+// This file parses the body of a webhook. The body alone decides its format, because many senders
+// can't set a content type.
 
 // example is what errors show to a sender.
 const example = `{"want": "long", "id": "a-new-one", "why": "because"}`
 
-// ParsePushed parses a pushed proposal: a JSON object, or the fields of a form. Errors name the
-// invalid field.
-func ParsePushed(body []byte) (core.Proposal, error) {
-	s, err := decodePushed(bytes.TrimSpace(body))
-	if err != nil {
-		return core.Proposal{}, fmt.Errorf("invalid JSON, expected a body such as %s (%w)", example, err)
-	}
-	want, _ := s.text("want") // proposal reports another type
-	for _, key := range partialExitKeys {
-		if want == "sell" && s[key] != nil {
-			return core.Proposal{}, fmt.Errorf("%s: expected none with want sell, which sells the whole position; "+
-				`to sell half of it, send {"want": "keep", "hold": 0.5}`, key)
+// errOtherBuy marks the refusal of a long for another market, which leaves no position unguarded.
+var errOtherBuy = errors.New("nothing is bought")
+
+// ParsePushed parses a pushed proposal for an agent whose market is unknown. Errors name the invalid field.
+func ParsePushed(body []byte) (core.Proposal, error) { return parsePushed(body, "") }
+
+// parsePushed parses a JSON object, the fields of a form, or the one word of an exit. market is the
+// agent's, or "" if it has none.
+func parsePushed(body []byte, market string) (core.Proposal, error) {
+	body = plainText(body)
+	s, broken := decodePushed(body)
+	if broken != nil {
+		if s = salvageExit(body); s == nil {
+			return core.Proposal{}, broken
+		}
+		if s["id"] != nil { // A quote may have cut it down to the ID of another signal.
+			s["id"] = SubstituteID(body)
 		}
 	}
-	// taud sells only what it holds. A "buy" is no long, because it may close the sender's short.
-	if want == "short" || want == "sell" {
-		s["want"] = string(core.Flat)
-	}
-	p, err := s.proposal("id")
+	p, err := s.proposal("id", "market", "previous")
 	if errors.Is(err, errWant) {
+		want, _ := s.text("want") // It is a string, or missing.
 		return core.Proposal{}, fmt.Errorf("%w, found %s; an example proposal is %s", err, quoted(want), example)
 	}
 	if err != nil {
 		return core.Proposal{}, err
 	}
-	p.ID, err = s.text("id")
+	if err := s.checkMarket(p.Want, market); err != nil {
+		return core.Proposal{}, err
+	}
+	var idErr error
+	p.ID, idErr = s.id()
+	if p.Want != core.Long {
+		if fault := cmp.Or(broken, idErr); fault != nil {
+			p.Ignored = shorten(fault.Error())
+		}
+		return p, nil
+	}
+	if idErr != nil {
+		return core.Proposal{}, idErr
+	}
+	return s.entry(&p)
+}
+
+// decodePushed returns the fields of a body.
+func decodePushed(body []byte) (signal, error) {
+	if bytes.HasPrefix(bytes.TrimLeft(body, "'[ \r\n\t"), []byte("{")) {
+		s, err := decodeSignal(body)
+		if err != nil {
+			return nil, fmt.Errorf("invalid JSON, expected a body such as %s (%.200w)", example, err)
+		}
+		return s, nil
+	}
+	if bytes.HasPrefix(body, []byte("--")) {
+		s, err := decodeMultipart(body)
+		if err != nil {
+			return nil, fmt.Errorf("invalid multipart form (%.200w)", err)
+		}
+		return s, nil
+	}
+	if word := (signal{"want": plainWord(string(bytes.Trim(body, `"'`)))}); word.isExit() {
+		return word, nil
+	}
+	return decodeForm(string(body)), nil
+}
+
+// id returns the signal's ID, or "" if it has none. A text that can't be an ID gets a substitute,
+// which is returned with the error.
+func (s signal) id() (string, error) {
+	id, err := s.text("id")
+	if number, ok := s["id"].(json.Number); ok {
+		id, err = number.String(), nil
+	}
+	if len(id) > maxID || !utf8.ValidString(id) ||
+		strings.ContainsFunc(id, func(r rune) bool { return !unicode.IsPrint(r) }) {
+		return SubstituteID([]byte(id)), fmt.Errorf("id: expected at most %d printable bytes, found %s",
+			maxID, quoted(id))
+	}
+	return id, err
+}
+
+// SubstituteID returns a valid ID in place of an invalid one. A retry gets the same ID, so it can't sell
+// a later position.
+func SubstituteID(invalid []byte) string {
+	digest := sha256.Sum256(invalid)
+	return fmt.Sprintf("%x", digest[:16])
+}
+
+// checkMarket fails if the signal names a market, and that may be another one than the agent's.
+func (s signal) checkMarket(want core.Want, market string) error {
+	named, err := s.text("market")
+	switch {
+	case s["market"] == nil:
+		return nil
+	case err != nil:
+		return err
+	case want != core.Long && (market == "" || strings.TrimSpace(named) == ""):
+		return nil
+	case market == "":
+		return fmt.Errorf("market: expected none, because the agent has no spec.market, found %s", quoted(named))
+	case NamesMarket(named, market):
+		return nil
+	case want == core.Long:
+		return fmt.Errorf("market: expected %s, found %s, so %w", market, quoted(named), errOtherBuy)
+	}
+	return fmt.Errorf("market: expected %s, found %s, so nothing is sold", market, quoted(named))
+}
+
+// entry returns the long p, or a keep if the sender was long before. TradingView reports the position
+// after each order, which is still long after a partial sale.
+func (s signal) entry(p *core.Proposal) (core.Proposal, error) {
+	previous, err := s.text("previous")
 	if err != nil {
 		return core.Proposal{}, err
 	}
-	if len(p.ID) > maxID || !utf8.ValidString(p.ID) ||
-		strings.ContainsFunc(p.ID, func(r rune) bool { return !unicode.IsPrint(r) }) {
-		return core.Proposal{}, fmt.Errorf("id: expected at most %d printable bytes, found %s", maxID, quoted(p.ID))
+	switch word := plainWord(previous); {
+	case s["previous"] == nil || word == "flat" || word == "short":
+		return *p, nil
+	case word == "long":
+		return core.Proposal{Want: core.Keep, ID: p.ID, Why: p.Why, Stop: p.Stop, Target: p.Target}, nil
 	}
-	return p, nil
-}
-
-// decodePushed decodes a JSON object or a form. An invalid form has no fields.
-func decodePushed(body []byte) (signal, error) {
-	if bytes.HasPrefix(body, []byte{'{'}) {
-		return decodeSignal(body)
-	}
-	fields := map[string]any{}
-	if form, err := url.ParseQuery(string(body)); err == nil {
-		for name, values := range form {
-			fields[name] = values[len(values)-1]
-		}
-	}
-	return newSignal(fields), nil
+	return core.Proposal{}, fmt.Errorf("previous: expected long, flat or short, found %s", quoted(previous))
 }
 
 // quoted quotes and truncates a sender's value for an error.

@@ -200,10 +200,38 @@ func ParseProposal(text []byte, tick uint64) (core.Proposal, error) {
 
 // parse is ParseProposal, and keeps the fields in r.
 func (r *response) parse(text []byte, tick uint64) (conditional, error) {
-	if len(text) > MaxResponseBytes {
-		return conditional{}, fmt.Errorf("expected a response of at most %d bytes", MaxResponseBytes)
+	tooLong := len(text) > MaxResponseBytes
+	text = plainText(text)
+	if tooLong {
+		return r.exitDespite(fmt.Errorf("expected a response of at most %d bytes", MaxResponseBytes), text, tick)
 	}
-	if err := json.Unmarshal(bytes.TrimSpace(text), r); err != nil {
+	c, err := r.parseValid(text, tick)
+	if err != nil {
+		return r.exitDespite(err, text, tick)
+	}
+	return c, nil
+}
+
+// exitDespite returns the flat of a faulty response if that is an exit for this tick, and else the fault.
+func (r *response) exitDespite(fault error, text []byte, tick uint64) (conditional, error) {
+	s, err := decodeSignal(text)
+	// A program's log may have a line such as {'tick': 7, 'want': 'flat'}, which was not meant as a response.
+	if err != nil && beginsAsJSON.Match(text) {
+		s = salvageExit(text)
+	}
+	if !s.isExit() || strings.TrimSuffix(fmt.Sprint(s["tick"]), ".0") != strconv.FormatUint(tick, 10) {
+		return conditional{}, fault
+	}
+	r.Window, _ = strconv.Atoi(fmt.Sprint(s["window"])) // 0 if it is not declared
+	why, _ := s.text("why")                             // One fault is reported.
+	return conditional{Proposal: core.Proposal{Want: core.Flat, Why: shorten(why), Ignored: fault.Error()}}, nil
+}
+
+var beginsAsJSON = regexp.MustCompile(`^\{\s*"`)
+
+// parseValid parses a response that is a JSON object with the right tick.
+func (r *response) parseValid(text []byte, tick uint64) (conditional, error) {
+	if err := json.Unmarshal(text, r); err != nil {
 		if wrong := new(json.UnmarshalTypeError); errors.As(err, &wrong) && wrong.Field != "" {
 			expected := map[string]string{
 				"tick":   fmt.Sprintf("the number %d", tick),

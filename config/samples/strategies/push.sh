@@ -1,7 +1,7 @@
 #!/bin/sh
-# Pushes a proposal to taud, and prints what will happen.
+# Pushes a proposal to taud, and prints the reply.
 #
-#   TOKEN_FILE=token ./push.sh long "the moon is full"
+#   TOKEN_FILE=webhook-token ./push.sh long "the moon is full"
 #
 # The first argument is long, flat or keep. curl retries if the daemon is unreachable. The id makes
 # the request idempotent.

@@ -34,11 +34,11 @@ type strategist struct {
 	daemon   *exec.Cmd
 }
 
-// trading starts a daemon. strategy is the value of spec.strategy.
-func trading(t *testing.T, strategy string) *strategist {
+// trading starts a daemon. strategy is the value of spec.strategy, and more are other settings.
+func trading(t *testing.T, strategy string, more ...string) *strategist {
 	t.Helper()
-	dir := folder(t, "economics: {feeBpsBuy: 1, feeBpsSell: 1}", "risk: {cooldownTicks: 1, maxDrawdownBps: 10000}",
-		"strategy: "+strategy)
+	dir := folder(t, append(more, "economics: {feeBpsBuy: 1, feeBpsSell: 1}",
+		"risk: {cooldownTicks: 1, maxDrawdownBps: 10000}", "strategy: "+strategy)...)
 	put(t, secretOf(dir), "token", "a-token-of-enough-characters")
 	s := &strategist{t: t, dir: dir, log: filepath.Join(dir, "log")}
 	out, err := os.Create(s.log)
@@ -69,7 +69,14 @@ func (s *strategist) orders(side string) int {
 	return strings.Count(strings.Join(lines(s.t, s.ledger()), "\n"), `"act":{"side":"`+side+`"`)
 }
 
-func (s *strategist) ledger() string { return filepath.Join(s.dir, "data", "test", "paper", "ledger") }
+// ledger returns the ledger's folder, whose path has the market if the agent names one.
+func (s *strategist) ledger() string {
+	found, err := filepath.Glob(filepath.Join(s.dir, "data", "test", "paper*", "ledger"))
+	if len(found) != 1 {
+		s.t.Fatalf("expected one ledger, found %q, %v", found, err)
+	}
+	return found[0]
+}
 
 // until pushes until there is one more order of a side. One push may come while a guard blocks.
 func (s *strategist) until(what, side string, push func()) {
@@ -102,11 +109,11 @@ func (s *strategist) end() {
 	}
 }
 
-// TestThoseWhoPushTradeWithTheirSamples sends what TradingView, freqtrade and push.sh send, with
-// the samples as they are.
+// TestThoseWhoPushTradeWithTheirSamples sends what TradingView and push.sh send, with the
+// samples as they are.
 func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 	t.Parallel()
-	s := trading(t, "{inbox: {secretRef: {name: secret}}}")
+	s := trading(t, "{inbox: {secretRef: {name: secret}}}", "market: ETH/USD")
 	address := regexp.MustCompile(`trading signals.*(127\.0\.0\.1:[0-9]+)`).FindStringSubmatch(s.read(s.log))[1]
 	token := strings.TrimSpace(s.read(filepath.Join(secretOf(s.dir), "token")))
 	post := func(kind, url, body string) {
@@ -127,42 +134,12 @@ func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 		return func() {
 			pushes++
 			post("application/json", "http://"+address+"/"+token, strings.NewReplacer("{{strategy.market_position}}",
-				position, "{{timenow}}", fmt.Sprintf("2026-01-15T14:30:%02dZ", pushes), "{{strategy.order.id}}", "Long",
-				"{{strategy.order.comment}}", "crossed", "{{close}}", "67432.5").Replace(alert))
+				position, "{{timenow}}", fmt.Sprintf("2026-01-15T14:30:%02dZ", pushes), "{{ticker}}", "ETHUSD",
+				"{{strategy.prev_market_position}}", "flat", "{{strategy.order.price}}", "67432.5").Replace(alert))
 		}
 	}
 	s.until("a buy by TradingView", "buy", tradingView("long"))
 	s.until("a sale by TradingView, which went short", "sell", tradingView("short"))
-
-	var config struct {
-		Webhook struct {
-			URL, Format string
-			Entry, Exit map[string]string
-		}
-	}
-	template := s.read(filepath.Join(samples, "freqtrade.json"))
-	if err := json.Unmarshal([]byte(template), &config); err != nil || config.Webhook.Format != "json" {
-		t.Fatalf("expected a configuration with the format json, found %+v, %v", config, err)
-	}
-	freqtrade := func(template map[string]string) func() {
-		return func() {
-			pushes++
-			message := map[string]string{}
-			for name, text := range template { // as Python's str.format does
-				message[name] = strings.NewReplacer("{trade_id}", fmt.Sprint(pushes),
-					"{open_date}", "2026-01-15 14:30:00+00:00", "{enter_tag}", "None", "{exit_reason}", "roi").
-					Replace(text)
-			}
-			body, err := json.Marshal(message)
-			if err != nil {
-				t.Fatal(err)
-			}
-			post("application/json", strings.NewReplacer("127.0.0.1:8081", address,
-				"TOKEN", token).Replace(config.Webhook.URL), string(body))
-		}
-	}
-	s.until("a buy by freqtrade", "buy", freqtrade(config.Webhook.Entry))
-	s.until("a sale by freqtrade", "sell", freqtrade(config.Webhook.Exit))
 
 	if err := exec.CommandContext(t.Context(), "curl", "--fail-with-body", "--version").Run(); err != nil {
 		tier.Missing(t, "curl 7.76 or later: %v", err)

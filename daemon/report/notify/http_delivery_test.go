@@ -242,3 +242,11 @@ func TestProblemThatEndsBeforeItsWarningArrivesIsDropped(t *testing.T) {
 		})
 	}
 }
+
+func TestRefusedSignalIsAnnouncedEvenIfItsProblemIsOver(t *testing.T) {
+	ended := &alarm{}
+	ended.over.Store(true)
+	if new(endpoint).isStale(Notification{Event: Problem, Reason: "SignalRefused", alarm: ended}) {
+		t.Error("want the warning to be delivered, got it dropped as stale")
+	}
+}

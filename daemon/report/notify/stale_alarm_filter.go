@@ -4,6 +4,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
 
 // alarm ties the warnings about one problem to their all-clear. If the problem ends before a
@@ -22,8 +24,8 @@ func (e *endpoint) isStale(n Notification) bool {
 	switch n.Event {
 	case Approval:
 		return time.Now().After(n.expires) || n.alarm.isOver()
-	case Problem:
-		return n.alarm.isOver()
+	case Problem: // A later valid signal does not make up for a refused exit.
+		return n.alarm.isOver() && n.Reason != string(fault.SignalRefused)
 	case Resolved:
 		_, warned := n.alarm.warned.Load(e.destination())
 		return !warned
