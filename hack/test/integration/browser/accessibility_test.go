@@ -144,7 +144,7 @@ func TestDocsSiteIsAccessible(t *testing.T) {
 	// The theme remembers a scheme, so without the second condition only the first one would be checked.
 	const ready = `document.querySelector(".md-code__button, .md-clipboard") &&
 		matchMedia("(prefers-color-scheme: dark)").matches === (document.body.dataset.mdColorScheme === "slate")`
-	for _, page := range []string{"index", "strategies/backtest", "trading/python"} {
+	for _, page := range []string{"index", "strategies/backtest", "strategies/python"} {
 		a.audit("docs-"+filepath.Base(page), site.URL+"/"+page+".html", ready, "")
 	}
 }
