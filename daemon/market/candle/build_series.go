@@ -3,13 +3,9 @@ package candle
 import (
 	"cmp"
 	"fmt"
-	"math/big"
-	"runtime"
 	"slices"
-	"strings"
+	"sort"
 	"time"
-
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 const day = 24 * time.Hour
@@ -35,11 +31,14 @@ func (n *notes) find(text string) *note {
 
 func (n *notes) add(text string) { n.find(text) }
 
-func (n *notes) count(text, file string, line int) {
+func (n *notes) count(text, file string, line int) { n.countMany(text, 1, file, line) }
+
+func (n *notes) countMany(text string, count int, file string, line int) {
 	found := n.find(text)
-	if found.count++; found.count == 1 {
+	if found.count == 0 {
 		found.first = place(file, line)
 	}
+	found.count += count
 }
 
 func (n note) String() string {
@@ -49,65 +48,33 @@ func (n note) String() string {
 	return fmt.Sprintf("%s: %d (first at %s)", n.text, n.count, n.first)
 }
 
-func byTime(a, b row) int { return cmp.Compare(a.MS, b.MS) }
-
-// sort puts the rows in order of time. Trades of one millisecond keep their sequence.
-func (t *table) sort() error {
-	if t.rows[0].MS > t.rows[len(t.rows)-1].MS {
-		slices.Reverse(t.rows)
-		t.notes.add("the newest row came first")
-	}
-	for i := 1; i < len(t.rows); i++ {
-		if t.rows[i].MS < t.rows[i-1].MS {
-			t.notes.count("rows out of order sorted", t.name, t.rows[i].line)
-		}
-	}
-	if slices.IsSortedFunc(t.rows, byTime) {
-		return nil
-	}
-	unsorted := roughness(t.rows)
-	slices.SortStableFunc(t.rows, byTime)
-	if t.kind == candleRows && len(t.rows) >= 20 && roughness(t.rows) > 1.5*unsorted {
-		return refuse(t.name, 0, "the prices fit the order of the rows better than the order of their times; "+
-			"check whether day and month are swapped in some rows")
-	}
-	return nil
-}
-
 // series joins the tables. name stands for all files.
-func (r *reader) series(name string, interval time.Duration) (*Series, error) {
-	if maxBytes-r.budget > largeBytes {
-		runtime.GC() // the candles then reuse the memory of the text, which lowers the peak
-	}
-	rows, err := r.join(name)
+func (r *reader) series(name string) (*Series, error) {
+	tables, err := r.sortedTables(name)
 	if err != nil {
 		return nil, err
 	}
 	s := &Series{Digest: r.sum()}
-	switch rows[0].table.kind {
+	switch tables[0].kind {
 	case recordedRows:
-		for _, row := range rows {
-			s.Trades = append(s.Trades, Trade{MS: row.MS, Price: row.Close, Quantity: row.Volume})
+		s.Trades = tables[0].recorded
+		for _, t := range tables[1:] {
+			s.Trades = append(s.Trades, t.recorded...)
 		}
 	case tradeRows:
-		if interval < time.Millisecond {
-			return nil, refuse(name, 0, "trades need an interval to become candles; set spec.tick.interval")
-		}
 		s.Aggregated = true
-		s.Interval = interval
-		s.Candles = aggregate(rows, interval.Milliseconds())
+		s.Interval = r.interval
+		s.Candles = joinTrades(tables)
 		r.notes.add(fmt.Sprintf("%d trades aggregated into %d candles of %s, which is spec.tick.interval",
-			len(rows), len(s.Candles), IntervalName(interval)))
+			countRows(tables), len(s.Candles), IntervalName(r.interval)))
 	case candleRows:
-		if rows, err = r.deduplicate(rows); err != nil {
+		all := joinCandles(tables)
+		if err := r.deduplicate(&all); err != nil {
 			return nil, err
 		}
-		s.Interval = commonestSpacing(rows)
-		s.Candles = make([]Candle, len(rows))
-		for i := range rows {
-			s.Candles[i] = rows[i].Candle
-		}
-		r.inspect(rows, s.Interval)
+		s.Interval = commonestSpacing(all.candles)
+		s.Candles = all.candles
+		r.inspect(all, s.Interval)
 	}
 	if s.Trades == nil {
 		if err := r.examine(name, s); err != nil {
@@ -120,9 +87,16 @@ func (r *reader) series(name string, interval time.Duration) (*Series, error) {
 	return s, nil
 }
 
-// join returns the rows of all tables in order of time, if the tables belong together.
-func (r *reader) join(name string) ([]row, error) {
-	tables := slices.DeleteFunc(r.tables, func(t *table) bool { return len(t.rows) == 0 })
+func countRows(tables []*table) (n int) {
+	for _, t := range tables {
+		n += t.sequence.count
+	}
+	return n
+}
+
+// sortedTables returns the tables that have rows, sorted and in order of time, if they belong together.
+func (r *reader) sortedTables(name string) ([]*table, error) {
+	tables := slices.DeleteFunc(slices.Clone(r.tables), func(t *table) bool { return t.sequence.count == 0 })
 	if len(tables) == 0 {
 		return nil, refuse(name, 0, "expected at least one row with prices, found none")
 	}
@@ -132,10 +106,11 @@ func (r *reader) join(name string) ([]row, error) {
 		}
 	}
 	if len(tables) == 1 {
-		return tables[0].rows, nil
+		return tables, nil
 	}
-	slices.SortStableFunc(tables, func(a, b *table) int { return byTime(a.rows[0], b.rows[0]) })
-	var rows []row
+	slices.SortStableFunc(tables, func(a, b *table) int {
+		return cmp.Compare(a.sequence.earliestMS, b.sequence.earliestMS)
+	})
 	var named, spaced *table // the latest tables that have a symbol, and enough rows for an interval
 	var interval string
 	for i, t := range tables {
@@ -150,8 +125,8 @@ func (r *reader) join(name string) ([]row, error) {
 			}
 			named = t
 		}
-		if t.kind == candleRows && len(t.rows) > 4 {
-			own := IntervalName(commonestSpacing(t.rows))
+		if t.rows.Len() > 4 {
+			own := IntervalName(commonestSpacing(t.rows.candles))
 			if spaced != nil && own != interval {
 				return nil, refuse(t.name, 0, "expected candles of %s as in %s, found %s; pass files of one interval",
 					interval, spaced.name, own)
@@ -161,38 +136,64 @@ func (r *reader) join(name string) ([]row, error) {
 		}
 		// Refuse overlapping trade files, because a duplicate looks the same as two identical
 		// trades.
-		if t.kind != candleRows && i > 0 && t.rows[0].MS < rows[len(rows)-1].MS {
-			return nil, refuse(t.name, t.rows[0].line, "the trades overlap those of %s; pass files of separate periods",
-				tables[i-1].name)
+		if t.kind != candleRows && i > 0 && t.sequence.earliestMS < tables[i-1].sequence.latestMS {
+			return nil, refuse(t.name, t.sequence.earliestLine,
+				"the trades overlap those of %s; pass files of separate periods", tables[i-1].name)
 		}
-		rows = append(rows, t.rows...)
-		t.rows = nil
 	}
-	slices.SortStableFunc(rows, byTime)
 	r.notes.add(fmt.Sprintf("%d files joined", len(tables)))
-	return rows, nil
+	return tables, nil
 }
 
-func (r *reader) deduplicate(rows []row) ([]row, error) {
-	kept := rows[:1]
-	for _, next := range rows[1:] {
-		switch last := &kept[len(kept)-1]; {
-		case next.MS != last.MS:
-			kept = append(kept, next)
-		case next.Candle == last.Candle:
-			r.notes.count("repeated rows skipped", next.table.name, next.line)
+// joinCandles returns the rows of sorted tables in order of time.
+func joinCandles(tables []*table) rows {
+	if len(tables) == 1 {
+		return tables[0].rows
+	}
+	n := countRows(tables)
+	all := rows{make([]Candle, 0, n), make([]origin, 0, n)}
+	for _, t := range tables {
+		all.candles = append(all.candles, t.rows.candles...)
+		all.origins = append(all.origins, t.rows.origins...)
+		t.rows = rows{}
+	}
+	sort.Stable(&all)
+	return all
+}
+
+// locate returns the file and the line of a row.
+func (r *reader) locate(o origin) (file string, line int) { return r.tables[o.table].name, int(o.line) }
+
+func (r *reader) countRow(note string, o origin) {
+	file, line := r.locate(o)
+	r.notes.count(note, file, line)
+}
+
+func (r *reader) deduplicate(all *rows) error {
+	last := 0
+	for i := 1; i < all.Len(); i++ {
+		switch next := &all.candles[i]; {
+		case next.MS != all.candles[last].MS:
+			last++
+			all.candles[last] = *next
+			all.origins[last] = all.origins[i]
+		case *next == all.candles[last]:
+			r.countRow("repeated rows skipped", all.origins[i])
 		default:
-			return nil, refuse(next.table.name, next.line, "the candle of %s differs from the one at %s; delete the "+
+			file, line := r.locate(all.origins[i])
+			return refuse(file, line, "the candle of %s differs from the one at %s; delete the "+
 				"wrong one, and check for a second symbol, or local times that repeat when daylight saving ends",
-				time.UnixMilli(next.MS).UTC().Format(time.RFC3339), place(last.table.name, last.line))
+				time.UnixMilli(next.MS).UTC().Format(time.RFC3339), place(r.locate(all.origins[last])))
 		}
 	}
-	return kept, nil
+	all.candles = all.candles[:last+1]
+	all.origins = all.origins[:last+1]
+	return nil
 }
 
 // commonestSpacing returns the most frequent time between sorted rows, or the shortest in a tie.
 // Every calendar month counts as 31 days.
-func commonestSpacing(rows []row) time.Duration {
+func commonestSpacing(rows []Candle) time.Duration {
 	counts := map[time.Duration]int{}
 	for i := 1; i < len(rows); i++ {
 		if spacing := time.Duration(rows[i].MS-rows[i-1].MS) * time.Millisecond; monthly(spacing) {
@@ -230,46 +231,21 @@ func IntervalName(d time.Duration) string {
 }
 
 // inspect notes the interval, and the spacings that differ from it.
-func (r *reader) inspect(rows []row, interval time.Duration) {
+func (r *reader) inspect(all rows, interval time.Duration) {
 	r.notes.add("the interval is " + IntervalName(interval))
 	var slack time.Duration
 	if interval >= day {
 		slack = time.Hour // daylight saving
 	}
-	for i := 1; i < len(rows); i++ {
-		before := &rows[i-1]
-		next := &rows[i]
+	for i := 1; i < all.Len(); i++ {
+		before := &all.candles[i-1]
+		next := &all.candles[i]
 		switch spacing := time.Duration(next.MS-before.MS) * time.Millisecond; {
 		case monthly(interval) && monthly(spacing):
 		case spacing > interval+slack:
-			r.notes.count("gaps, read as a closed market", next.table.name, next.line)
+			r.countRow("gaps, read as a closed market", all.origins[i])
 		case spacing < interval-slack:
-			r.notes.count("candles that begin less than an interval after the previous one", next.table.name, next.line)
+			r.countRow("candles that begin less than an interval after the previous one", all.origins[i])
 		}
 	}
-}
-
-// aggregate turns sorted trades into candles. An interval without trades has no candle.
-func aggregate(trades []row, intervalMS int64) (candles []Candle) {
-	var sum, quantity big.Int // in units of 1e-9
-	for i, trade := range trades {
-		open := trade.MS - trade.MS%intervalMS
-		if i == 0 || candles[len(candles)-1].MS != open {
-			candles = append(candles, trade.Candle)
-			sum.SetInt64(0)
-		}
-		c := &candles[len(candles)-1]
-		c.MS = open
-		c.High = max(c.High, trade.High)
-		c.Low = min(c.Low, trade.Low)
-		c.Close = trade.Close
-		whole, fraction, _ := strings.Cut(string(trade.Volume), ".")
-		quantity.SetString(whole+(fraction + "000000000")[:fixed.Digits], 10)
-		sum.Add(&sum, &quantity)
-		if i == len(trades)-1 || trades[i+1].MS >= open+intervalMS {
-			d, _ := parseDecimal(sum.String() + "e-9")
-			c.Volume = d.volume()
-		}
-	}
-	return candles
 }

@@ -49,8 +49,9 @@ type Trade struct {
 	// MS is in Unix milliseconds.
 	MS int64
 	// Price is above 0.
-	Price    fixed.Value
-	Quantity Volume
+	Price fixed.Value
+	// Quantity is in base units, and clamped to fixed.Max.
+	Quantity fixed.Value
 }
 
 // Series is the content of one or more price files.

@@ -79,7 +79,7 @@ func (r *reader) warnOfColumns(note string) {
 
 // roughness returns the sum of the relative price gaps from each close to the next open. If the
 // times were parsed correctly, sorting by time lowers it.
-func roughness(rows []row) (sum float64) {
+func roughness(rows []Candle) (sum float64) {
 	for i := 1; i < len(rows); i++ {
 		sum += apart(float64(rows[i-1].Close), float64(rows[i].Open)) - 1
 	}

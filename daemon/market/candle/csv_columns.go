@@ -10,6 +10,8 @@ import (
 // none is the index of a column that the file lacks.
 const none = -1
 
+const onlyCloses = "no open, high and low columns: orders and stops see only closes"
+
 // kind is what a row holds.
 type kind string
 
@@ -95,9 +97,32 @@ func (h header) price(name string) int {
 	return h.find(names...)
 }
 
+// loneColumn returns the column of the only value in a row that begins with a time, as in the files
+// of FRED and Etherscan. It returns none if the line above is no header, or names something else than a price.
+func loneColumn(above, row []string) int {
+	if len(above) != len(row) {
+		return none
+	}
+	lone := none
+	for i, name := range newHeader(above) {
+		switch {
+		case i == 0, name == "" && row[i] == "", slices.Contains(timeNames, name), slices.Contains(symbolNames, name):
+		case lone != none, !strings.ContainsFunc(name, unicode.IsLetter), strings.Contains(name, "volume"),
+			slices.Contains(volumeNames, name), slices.Contains(priceNames[:], name):
+			return none
+		default:
+			lone = i
+		}
+	}
+	return lone
+}
+
 // byName finds the columns by the header, which is on the given line. sample has the first rows.
 func (t *table) byName(line int, sample [][]string) error {
 	h := newHeader(t.header)
+	if t.lone != none {
+		h[t.lone] = "close"
+	}
 	t.time = h.find(timeNames...)
 	t.symbol = h.find(symbolNames...)
 	first := sample[0]
@@ -142,7 +167,7 @@ func (t *table) byName(line int, sample [][]string) error {
 		}
 	case found == 1 && !slices.ContainsFunc(h, func(name string) bool { return strings.Contains(name, "high") }):
 		t.prices = [4]int{last, last, last, last}
-		t.notes.add("no open, high and low columns: orders and stops see only closes")
+		t.notes.add(onlyCloses)
 	case found < 4:
 		return refuse(t.name, line, "expected a column %s, found none; name the columns open, high, low and close",
 			priceNames[slices.Index(t.prices[:], none)])
@@ -197,6 +222,11 @@ func (t *table) byPosition(line int, sample [][]string) error {
 		t.kind = tradeRows
 		t.prices = [4]int{next, next, next, next}
 		t.volume = next + 1
+		return nil
+	case left == 1:
+		t.lone = next
+		t.prices = [4]int{next, next, next, next}
+		t.notes.add(onlyCloses)
 		return nil
 	case left < 4:
 		return refuse(t.name, line,

@@ -1,8 +1,6 @@
 package candle
 
 import (
-	"encoding/csv"
-	"errors"
 	"fmt"
 	"iter"
 	"path"
@@ -17,34 +15,37 @@ import (
 // headRows is how many rows are examined to detect the format.
 const headRows = 40
 
-// row is a parsed candle, with its place in the input. A trade is stored as a candle with one
-// price.
+// row is a parsed candle, with its line. A trade is a candle with one price.
 type row struct {
 	Candle
-	table *table
-	line  int
+	line int
 }
 
-// table reads the text of one file.
+// table reads the rows of one source.
 type table struct {
-	name, text string
-	json       bool
-	notes      *notes
-	evidence   *evidence
+	*source
+	index    int32 // among the reader's tables
+	notes    *notes
+	evidence *evidence
 
 	columns
-	separator    rune
 	header       []string // nil if there is none
 	first, width int      // the line of the first row of data, and the number of fields in a row
+	// lone is the column of a file's only number, if no header calls it a price.
+	lone         int
 	decimalComma bool
-	order        dayOrder
+	times        timeParser
 	// literalMS is set if ts_ms starts near 0, as in synthetic data. No unit is detected then.
 	literalMS bool
 
-	syntax   error // what ended the last pass over the records early
 	notation string
 	market   string // the symbol, if the file names it
-	rows     []row
+	sequence sequence
+	doubts   timeDoubts
+	// The rows go to one of these three, by their kind.
+	rows     rows
+	trades   aggregator
+	recorded []Trade
 	// widened counts the candles whose high or low was widened, from line firstWidened on.
 	widened, firstWidened int
 	// tooWide is the error for the first candle whose open or close lies too far outside its
@@ -72,74 +73,10 @@ func blank(row []string) bool {
 	return !slices.ContainsFunc(row, func(field string) bool { return field != "" })
 }
 
-// records yields each line's number and fields. The fields are valid until the next one.
-func (t *table) records(yield func(int, []string) bool) {
-	if !strings.Contains(t.text, `"`) {
-		t.unquotedRecords(yield)
-		return
-	}
-	r := csv.NewReader(strings.NewReader(t.text))
-	r.Comma = t.separator
-	r.FieldsPerRecord = -1
-	r.ReuseRecord = true
-	r.TrimLeadingSpace = t.separator != '\t'
-	for {
-		fields, err := r.Read()
-		if err != nil {
-			if syntax := new(csv.ParseError); errors.As(err, &syntax) {
-				t.syntax = refuse(t.name, syntax.StartLine,
-					"expected a line of CSV, found an error at column %d (%v); fix or delete the line",
-					syntax.Column, syntax.Err)
-			}
-			return
-		}
-		for i, field := range fields {
-			fields[i] = strings.TrimSpace(field)
-		}
-		if line, _ := r.FieldPos(0); !yield(line, fields) {
-			return
-		}
-	}
-}
-
-// unquotedRecords is records for a text without quotes. Unlike encoding/csv, it copies nothing.
-func (t *table) unquotedRecords(yield func(int, []string) bool) {
-	var fields []string
-	line := 0
-	for text := range strings.Lines(t.text) {
-		if line++; strings.TrimSpace(text) == "" {
-			continue
-		}
-		fields = fields[:0]
-		start := 0
-		for i := range len(text) { // fields are too short for strings.Split to pay off
-			if rune(text[i]) == t.separator {
-				fields = append(fields, strings.TrimSpace(text[start:i]))
-				start = i + 1
-			}
-		}
-		fields = append(fields, strings.TrimSpace(text[start:]))
-		if !yield(line, fields) {
-			return
-		}
-	}
-}
-
 // body iterates like t.records, but starts at the first row of data.
 func (t *table) body() iter.Seq2[int, []string] {
 	return func(yield func(int, []string) bool) {
 		t.records(func(line int, fields []string) bool { return line < t.first || yield(line, fields) })
-	}
-}
-
-// detectSeparator examines a line late in the first headRows, because the file may start with a
-// free-text banner. Comma is the last choice, because it also occurs within fields.
-func (t *table) detectSeparator() {
-	lines := strings.SplitN(strings.TrimSpace(t.text), "\n", headRows+1)
-	line := strings.TrimSpace(lines[min(len(lines), headRows)*3/4])
-	t.separator = ','
-	if i := strings.IndexAny(line, "\t;|"); i >= 0 && line[max(i-1, 0)] != ',' {
-		t.separator = rune(line[i])
 	}
 }
 
@@ -160,6 +97,13 @@ func (t *table) detectLayout() error {
 		return len(row) > 1 && newHeader(row).price("close") != none
 	})
 	start := slices.IndexFunc(head, func(row []string) bool { return len(row) > 1 && isTime(row[0]) })
+	t.lone = none
+	if named == none && start > 0 {
+		t.lone = loneColumn(head[start-1], head[start])
+	}
+	if t.lone != none {
+		named = start - 1
+	}
 	banner := start
 	switch {
 	case named != none && (start == none || named < start):
@@ -171,16 +115,16 @@ func (t *table) detectLayout() error {
 			blank(head[start][1:]) && slices.Contains(timeNames, normalize(head[start][0]))) {
 			start++
 		}
-	case start == none && t.syntax != nil:
-		return t.syntax
+	case start == none && t.failure != nil:
+		return t.failure
 	case start == none || start > 0 && len(head[start-1]) == len(head[start]):
 		// The error does not quote the line, because the file could hold a secret key.
 		return refuse(t.name, 1, "expected a header such as time,open,high,low,close,volume, or rows in that order, "+
 			"found neither; add or rename the header")
 	}
 	if start == len(head) {
-		if t.syntax != nil {
-			return t.syntax
+		if t.failure != nil {
+			return t.failure
 		}
 		return refuse(t.name, 0, "expected at least one row below the header, found none")
 	}
@@ -210,26 +154,21 @@ func (t *table) detectLayout() error {
 var dumpName = regexp.MustCompile(`^([A-Z0-9_]{5,})-\d+(?:[smhdwM]|mo)[-.]`)
 
 func (t *table) read() error {
-	t.detectSeparator()
-	for _, detect := range []func() error{t.detectLayout, t.detectNotation, t.detectDayOrder} {
+	for _, detect := range []func() error{t.detectFormat, t.detectLayout} {
 		if err := detect(); err != nil {
 			return err
 		}
 	}
-	t.notes.add(t.describe())
-	t.rows = make([]row, 0, min(strings.Count(t.text, "\n")+1, len(t.text)/16))
-	for line, fields := range t.body() {
-		if err := t.readRow(line, fields); err != nil {
-			return err
-		}
+	if t.kind == tradeRows && t.trades.intervalMS < 1 {
+		return refuse(t.name, 0, "trades need an interval to become candles; set spec.tick.interval")
 	}
-	t.releaseText()
+	if err := t.readRows(); err != nil {
+		return err
+	}
 	if m := dumpName.FindStringSubmatch(path.Base(t.name)); m != nil && t.market == "" {
 		t.market = m[1]
 	}
-	switch n := len(t.rows); {
-	case t.syntax != nil:
-		return t.syntax
+	switch n := t.sequence.count; {
 	case t.header == nil && 20*t.widened > n:
 		return t.wrongOrder(t.firstWidened)
 	case n >= 10 && 2*t.widened > n:
@@ -239,14 +178,34 @@ func (t *table) read() error {
 	return t.tooWide
 }
 
-// releaseText frees the file's text. It clones the substrings still in use, which would keep the
-// whole text in memory.
-func (t *table) releaseText() {
-	t.text = ""
-	t.market = strings.Clone(t.market)
-	for i, name := range t.header {
-		t.header[i] = strings.Clone(name)
+func (t *table) readRows() error {
+	// Between commas, a number can have a decimal comma only within quotation marks.
+	mayHaveCommas := func() bool { return t.separator != ',' || t.quoted }
+	notationKnown := mayHaveCommas()
+	if notationKnown {
+		if err := t.detectNotation(); err != nil {
+			return err
+		}
 	}
+	if err := t.detectDayOrder(); err != nil {
+		return err
+	}
+	t.notes.add(t.describe())
+	for line, fields := range t.body() {
+		if !notationKnown && mayHaveCommas() {
+			notationKnown = true
+			if err := t.detectNotation(); err != nil {
+				return err
+			}
+		}
+		if err := t.readRow(line, fields); err != nil {
+			return err
+		}
+	}
+	if t.failure != nil {
+		return t.failure
+	}
+	return t.checkTimes()
 }
 
 func (t *table) wrongOrder(line int) error {
@@ -285,14 +244,18 @@ func (t *table) readRow(line int, fields []string) error {
 		skipped = "empty rows skipped"
 	case empty > 0:
 		skipped = "rows with a missing price skipped"
+	case t.lone != none && t.sequence.count == 0 && strings.Trim(fields[t.lone], "0.,") == "":
+		// Etherscan and blockchain.com write 0 for the days before a coin was traded.
+		skipped = "rows before the first price skipped"
 	}
 	if skipped != "" {
 		t.notes.count(skipped, t.name, line)
 		return nil
 	}
-	r := row{table: t, line: line}
+	r := row{line: line}
 	var err error
-	r.MS, err = t.readTime(line, t.timeText(fields))
+	when := t.timeText(fields)
+	r.MS, err = t.readTime(line, when)
 	if err != nil {
 		return err
 	}
@@ -309,7 +272,7 @@ func (t *table) readRow(line int, fields []string) error {
 	if err := t.readPrices(&r, fields); err != nil {
 		return err
 	}
-	r.Volume, err = t.readVolume(line, at(fields, t.volume))
+	volume, err := t.readVolume(line, at(fields, t.volume))
 	if err != nil {
 		return err
 	}
@@ -319,8 +282,38 @@ func (t *table) readRow(line int, fields []string) error {
 	if side := fields[len(fields)-1]; t.kind == recordedRows && side != "buy" && side != "sell" {
 		return refuse(t.name, line, "taker_side: expected buy or sell, found %s", quote(side))
 	}
-	t.rows = append(t.rows, r)
+	t.observeTime(line, when, r.MS)
+	t.keep(&r, volume)
 	return nil
+}
+
+// keep stores a row. A trade only updates its candle, unless it is a recorded one.
+func (t *table) keep(r *row, volume decimal) {
+	if t.sequence.count == 0 {
+		t.reserve()
+	}
+	t.sequence.add(r.MS, r.line)
+	switch t.kind {
+	case tradeRows:
+		t.trades.add(r.MS, r.Close, volume)
+	case recordedRows:
+		t.recorded = append(t.recorded, Trade{MS: r.MS, Price: r.Close, Quantity: volume.volume().Clamped()})
+	case candleRows:
+		r.Volume = volume.volume()
+		t.rows.candles = append(t.rows.candles, r.Candle)
+		t.rows.origins = append(t.rows.origins, origin{t.index, int32(r.line)})
+	}
+}
+
+func (t *table) reserve() {
+	switch t.kind {
+	case tradeRows:
+		t.trades.byOpen = map[int64]*bucket{}
+	case recordedRows:
+		t.recorded = make([]Trade, 0, t.expectedRows)
+	case candleRows:
+		t.rows = rows{make([]Candle, 0, t.expectedRows), make([]origin, 0, t.expectedRows)}
+	}
 }
 
 func (t *table) readTime(line int, field string) (int64, error) {
@@ -331,7 +324,10 @@ func (t *table) readTime(line int, field string) (int64, error) {
 		s = stamp{ms, "Unix milliseconds"}
 		ok = err == nil && ms < lastMS
 	} else {
-		s, ok = parseTime(field, t.order)
+		s, ok = t.times.parse(field)
+	}
+	if !ok && scientific.MatchString(field) {
+		return 0, t.roundedTimes(line, field)
 	}
 	if !ok {
 		return 0, refuse(t.name, line,
@@ -344,10 +340,10 @@ func (t *table) readTime(line int, field string) (int64, error) {
 	}
 	// A jump of a month against the rows' direction suggests a misread date format. Check now,
 	// because sorting would hide it.
-	if n := len(t.rows); t.order != unknownOrder && n > 1 {
+	if seen := &t.sequence; t.times.order != unknownOrder && seen.count > 1 {
 		const month = 27 * 24 * 3600 * 1000
-		step := s.ms - t.rows[n-1].MS
-		before := t.rows[n-1].MS - t.rows[0].MS
+		step := s.ms - seen.lastMS
+		before := seen.lastMS - seen.firstMS
 		if step < -month && before > 0 || step > month && before < 0 {
 			return 0, refuse(t.name, line,
 				"time: %s is out of order, so day, month and year may be misread; write dates as 2024-01-31",
@@ -361,6 +357,10 @@ func (t *table) readPrices(r *row, fields []string) error {
 	var prices [4]fixed.Value
 	rounded := false
 	for i, column := range t.prices {
+		if i > 0 && column == t.prices[0] {
+			prices[i] = prices[0]
+			continue
+		}
 		d, ok := t.number(fields[column])
 		price, fits := d.rounded()
 		expected := ""
@@ -428,17 +428,17 @@ func (t *table) widen(r *row, high, low fixed.Value) {
 	t.notes.count("candles whose high or low was widened to include open and close", t.name, r.line)
 }
 
-func (t *table) readVolume(line int, field string) (Volume, error) {
+func (t *table) readVolume(line int, field string) (decimal, error) {
 	if missing(field) {
 		if t.volume != none {
 			t.notes.count("missing volumes read as 0", t.name, line)
 		}
-		return "0", nil
+		return decimal{}, nil
 	}
 	d, ok := t.number(field)
 	if !ok {
-		return "", refuse(t.name, line, "volume: expected an amount of at least 0, found %s; fix or delete the line",
+		return d, refuse(t.name, line, "volume: expected an amount of at least 0, found %s; fix or delete the line",
 			quote(field))
 	}
-	return d.volume(), nil
+	return d, nil
 }

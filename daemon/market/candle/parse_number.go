@@ -3,6 +3,7 @@ package candle
 import (
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -15,7 +16,7 @@ func missing(field string) bool {
 		return false
 	}
 	switch strings.ToLower(field) {
-	case "", "null", "nan", "na", "n/a", "#n/a", "none", "-":
+	case "", "null", "nan", "na", "n/a", "#n/a", "none", "-", ".":
 		return true
 	}
 	return false
@@ -61,7 +62,7 @@ func parseDecimal(s string) (d decimal, ok bool) {
 	return decimal{strings.TrimLeft(d.whole, "0"), strings.TrimRight(d.fraction, "0")}, true
 }
 
-// volume returns a copy of the digits, so that a candle does not keep its file's text in memory.
+// volume returns a copy of the digits, so that a candle does not keep its row's text in memory.
 func (d decimal) volume() Volume {
 	if d.whole == "" {
 		d.whole = "0"
@@ -72,21 +73,24 @@ func (d decimal) volume() Volume {
 	return Volume(d.whole + "." + d.fraction)
 }
 
+// digitsValue returns the number that at most 19 digits spell.
+func digitsValue(digits string) (n uint64) {
+	for i := range len(digits) {
+		n = 10*n + uint64(digits[i]-'0')
+	}
+	return n
+}
+
+// unitsOfDigit is the worth of a digit in a fixed.Value, by its place after the point.
+var unitsOfDigit = [fixed.Digits + 1]uint64{1e9, 1e8, 1e7, 1e6, 1e5, 1e4, 1e3, 100, 10, 1}
+
 // rounded returns the nearest Value, or false if d is too large.
 func (d decimal) rounded() (fixed.Value, bool) {
 	if len(d.whole) > 10 {
 		return 0, false
 	}
-	var units uint64
-	for i := range len(d.whole) {
-		units = 10*units + uint64(d.whole[i]-'0')
-	}
-	for i := range fixed.Digits {
-		units *= 10
-		if i < len(d.fraction) {
-			units += uint64(d.fraction[i] - '0')
-		}
-	}
+	fraction := d.fraction[:min(len(d.fraction), fixed.Digits)]
+	units := digitsValue(d.whole)*unitsOfDigit[0] + digitsValue(fraction)*unitsOfDigit[len(fraction)]
 	if len(d.fraction) > fixed.Digits && d.fraction[fixed.Digits] >= '5' {
 		units++
 	}
@@ -132,8 +136,11 @@ func (t *table) number(field string) (decimal, bool) {
 
 // detectNotation finds the first number that can only be read in one notation.
 func (t *table) detectNotation() error {
-	if t.separator == ',' && !strings.Contains(t.text, `"`) {
-		return nil
+	// A spreadsheet that groups thousands with points separates fields with something other than commas.
+	// So does MetaTrader, but it groups nothing, and quotes the yen with three decimals.
+	marks := ".,"
+	if t.separator == ',' || slices.Contains(t.header, "<CLOSE>") {
+		marks = ","
 	}
 	ambiguous := ""
 	ambiguousLine := 0
@@ -152,16 +159,20 @@ func (t *table) detectNotation() error {
 				}
 				return nil
 			}
-			if point && ambiguous == "" && strings.Contains(field, ",") {
+			if point && ambiguous == "" && strings.ContainsAny(field, marks) {
 				ambiguous = field
 				ambiguousLine = line
 			}
 		}
 	}
-	if ambiguous != "" {
+	switch {
+	case strings.Contains(ambiguous, ","):
 		return refuse(t.name, ambiguousLine,
 			"the comma in %s may mark decimals or thousands; export numbers with a decimal point and no grouping",
 			quote(ambiguous))
+	case ambiguous != "":
+		return refuse(t.name, ambiguousLine, "the point in %s may mark decimals or thousands; "+
+			"export numbers without grouping, and separate the fields with commas", quote(ambiguous))
 	}
 	return nil
 }

@@ -2,9 +2,10 @@ package candle
 
 import (
 	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 	"time"
+	"unicode"
 )
 
 // stamp is a parsed time.
@@ -21,42 +22,56 @@ const (
 	unknownOrder dayOrder = iota
 	dayFirst
 	monthFirst
+	// yearFirst has a year of two digits. It only serves to find files that are ambiguous.
+	yearFirst
 )
 
-// lastMS is the start of the year 2200. A later time is a misread number.
-const lastMS = 7_258_118_400_000
+// firstMS and lastMS are the start of the years 1800 and 2200. A time outside them is a misread number.
+const (
+	firstMS = -5_364_662_400_000
+	lastMS  = 7_258_118_400_000
+)
 
 // ParseTime returns the Unix time in milliseconds of a time in any notation that a price file may have. It
 // rejects a date such as 01/02/2026, whose order of day and month is unknown.
 func ParseTime(s string) (ms int64, ok bool) {
-	t, ok := parseTime(s, unknownOrder)
+	t, ok := new(timeParser).parse(s)
 	return t.ms, ok
 }
 
-// parseTime reads a Unix time, or a date with an optional time of day and zone.
-func parseTime(s string, order dayOrder) (stamp, bool) {
-	if digits, rest := cutDigits(s); rest == "" && (len(digits) == 8 || len(digits) == 12 || len(digits) == 14) {
+// timeParser reads times in one order of day and month.
+type timeParser struct {
+	order dayOrder
+	// The next row is likely of the same day, so only what follows prefix needs to be read, by
+	// clockLayout. prefix is empty if the latest date had no time of day.
+	prefix, clockLayout string
+	day                 stamp
+}
+
+// parse reads a Unix time, or a date with an optional time of day and zone.
+func (p *timeParser) parse(s string) (stamp, bool) {
+	if (len(s) == 8 || len(s) == 12 || len(s) == 14) && s >= "18" && s < "22" {
 		// Try a compact date such as 20240131 first. As Unix times, such numbers are before 1977 or
 		// after 2500.
-		if t, ok := parseDate(s, order); ok {
+		if t, ok := p.date(s); ok {
 			return t, true
 		}
 	}
 	if d, ok := parseDecimal(s); ok {
 		return unixTime(d)
 	}
-	return parseDate(s, order)
+	return p.date(s)
 }
 
 // unixTime detects the unit by magnitude, row by row: some archives changed it over the years.
 func unixTime(d decimal) (stamp, bool) {
-	n, err := strconv.ParseInt(d.whole, 10, 64)
+	n := int64(digitsValue(d.whole))
 	var t stamp
 	switch {
-	case err != nil || n < 1e8: // a row number, or a spreadsheet's day number
+	case len(d.whole) > 19 || n < 1e8: // a row number, or a spreadsheet's day number
 		return t, false
 	case n < 1e10:
-		ms, _ := strconv.ParseInt((d.fraction + "000")[:3], 10, 64)
+		ms := int64(digitsValue((d.fraction + "000")[:3]))
 		t = stamp{1000*n + ms, "Unix seconds"}
 	case n < 1e14:
 		t = stamp{n, "Unix milliseconds"}
@@ -68,133 +83,121 @@ func unixTime(d decimal) (stamp, bool) {
 	return t, t.ms < lastMS
 }
 
-func atoi(digits string) int {
-	n := 0
-	for i := range len(digits) {
-		n = 10*n + int(digits[i]-'0')
+// Each part of a date has its own list of layouts, because files have every combination.
+var (
+	plainDates = []string{
+		"2006-1-2", "2006/1/2", "2006.1.2", "20060102", "2 Jan 2006", "2 Jan 06", "Jan 2 2006", "Jan 2 06",
 	}
-	return n
-}
-
-// namedMonth matches 2 Jan 2024, 02-Jan-24 and Jan 2, 2024.
-var namedMonth = regexp.MustCompile(
-	`^(?:(\d\d?)[ -]([A-Za-z]{3})[a-z]*|([A-Za-z]{3})[a-z]*[ -](\d\d?)),?[ -](\d{4}|\d\d)\b`)
-
-// cutDate reads the date at the start of s. The caller checks its ranges.
-func cutDate(s string, order dayOrder) (year, month, day int, rest string, ok bool) {
-	a, rest := cutDigits(s)
-	if len(a) >= 8 {
-		return atoi(a[:4]), atoi(a[4:6]), atoi(a[6:8]), s[8:], true
+	// A year of two digits is accepted only with slashes. With other separators, it is often the first field.
+	dateLayouts = [...][]string{
+		unknownOrder: plainDates,
+		dayFirst:     slices.Concat(plainDates, []string{"2/1/2006", "2.1.2006", "2-1-2006", "2/1/06"}),
+		monthFirst:   slices.Concat(plainDates, []string{"1/2/2006", "1.2.2006", "1-2-2006", "1/2/06"}),
+		yearFirst:    {"06/1/2", "06 Jan 2"},
 	}
-	var b, c string
-	if rest != "" && strings.IndexByte("-./", rest[0]) >= 0 {
-		separator := rest[:1]
-		if b, rest = cutDigits(rest[1:]); strings.HasPrefix(rest, separator) {
-			c, rest = cutDigits(rest[1:])
+	clockLayouts = []string{"15:04:05", "15:04", "", "15", "150405", "1504"}
+	// halfDayLayouts are followed by AM or PM.
+	halfDayLayouts = []string{"3:04:05", "3:04", "3", "030405", "0304"}
+	offsetLayouts  = []string{"", "Z07:00", "Z0700", "Z07", "Z07:00:00"}
+)
+
+// dateParts splits a date into the day, a separator, the time of day, a space or the name of UTC, the
+// offset from UTC, and that name again.
+var dateParts = regexp.MustCompile(`^(\d{8}|\d+[-./]\d+[-./]\d+|(?:\d\d?[ -][A-Za-z]+|[A-Za-z]+[ -]\d\d?),?[ -]\d+)` +
+	`([ T,]*)(\d[\d:.]*(?:[ -]*[AaPp][Mm])?)?( *(?:UTC|GMT)?)(Z|[-+][\d:]+)?( UTC)?$`)
+
+// parseAny reads text by the first layout that fits.
+func parseAny(layouts []string, text string) (t time.Time, layout string, ok bool) {
+	for _, layout := range layouts {
+		if t, err := time.Parse(layout, text); err == nil {
+			return t, layout, true
 		}
 	}
-	switch {
-	case len(a) == 4 && len(b) == 2 && c == "" && rest == "" && s[4] == '-':
-		return atoi(a), atoi(b), 1, "", true
-	case a == "" || b == "" || c == "":
-		m := namedMonth.FindStringSubmatch(s)
-		if m == nil {
-			return 0, 0, 0, "", false
+	return t, "", false
+}
+
+// shortMonth turns September 2, 2024 and Sept-2-2024 into Sep 2 2024. It leaves a date of digits alone.
+func shortMonth(date string) string {
+	if !strings.ContainsFunc(date, unicode.IsLetter) {
+		return date
+	}
+	words := strings.FieldsFunc(date, func(r rune) bool { return strings.ContainsRune(" ,-", r) })
+	for i, word := range words {
+		if !isDigit(word[0]) {
+			words[i] = word[:min(len(word), 3)]
 		}
-		named, err := time.Parse("Jan", m[2]+m[3])
-		return fullYear(m[5]), int(named.Month()), atoi(m[1] + m[4]), s[len(m[0]):], err == nil
-	case len(a) == 4:
-		return atoi(a), atoi(b), atoi(c), rest, true
-	case order == monthFirst:
-		a, b = b, a
 	}
-	// Accept a two-digit year only with slashes. With other separators, the year could be the first
-	// field.
-	return fullYear(c), atoi(b), atoi(a), rest, order != unknownOrder &&
-		(len(c) == 4 || len(c) == 2 && strings.Contains(s, "/"))
+	return strings.Join(words, " ")
 }
 
-// fullYear expands a year of two digits as POSIX does.
-func fullYear(digits string) int {
-	switch year := atoi(digits); {
-	case len(digits) > 2:
-		return year
-	case year < 69:
-		return 2000 + year
-	default:
-		return 1900 + year
+// findClockLayout returns the layout of a time of day in upper case.
+func findClockLayout(clock string) (string, bool) {
+	digits := strings.TrimRight(clock, " -APM")
+	if digits == clock {
+		_, layout, ok := parseAny(clockLayouts, clock)
+		return layout, ok
 	}
+	_, layout, ok := parseAny(halfDayLayouts, digits)
+	return layout + strings.Replace(clock[len(digits):], "AM", "PM", 1), ok
 }
 
-func parseDate(s string, order dayOrder) (stamp, bool) {
-	year, month, day, rest, ok := cutDate(s, order)
-	date := time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
-	if !ok || year < 1800 || year >= 2200 || int(date.Month()) != month || date.Day() != day {
+const (
+	withoutZone = "dates without a time zone, read as UTC"
+	withZone    = "dates with a time zone, converted to UTC"
+)
+
+// date reads a date with an optional time of day and zone.
+func (p *timeParser) date(s string) (stamp, bool) {
+	if clock, ok := strings.CutPrefix(s, p.prefix); ok && p.prefix != "" {
+		if t, ok := p.day.at(p.clockLayout, clock); ok {
+			return t, true
+		}
+	}
+	m := dateParts.FindStringSubmatch(s)
+	if m == nil {
+		month, err := time.Parse("2006-01", s)
+		t := stamp{month.UnixMilli(), withoutZone}
+		return t, err == nil && p.order != yearFirst && t.inRange()
+	}
+	clock := strings.ToUpper(m[3])
+	offset := m[5]
+	if len(offset) == 2 || strings.Index(offset, ":") == 2 { // time.Parse needs +01 for +1
+		offset = offset[:1] + "0" + offset[1:]
+	}
+	day, _, isDay := parseAny(dateLayouts[p.order], shortMonth(m[1]))
+	clockLayout, isClock := findClockLayout(clock)
+	_, offsetLayout, isOffset := parseAny(offsetLayouts, offset)
+	if !isDay || !isClock || !isOffset {
 		return stamp{}, false
 	}
-	clock, rest, ok := cutClock(strings.TrimLeft(rest, " T,"))
-	t := stamp{date.UnixMilli() + clock.Milliseconds(), "dates without a time zone, read as UTC"}
-	if rest = strings.TrimSpace(rest); rest == "" || !ok {
-		return t, ok
+	p.day = stamp{day.UnixMilli(), withoutZone}
+	if strings.TrimSpace(m[4]+offset+m[6]) != "" {
+		p.day.notation = withZone
 	}
-	t.notation = "dates with a time zone, converted to UTC"
-	switch rest = strings.TrimPrefix(strings.TrimPrefix(strings.TrimSuffix(rest, " UTC"), "UTC"), "GMT"); {
-	case rest == "" || rest == "Z":
-		return t, true
-	case rest[0] != '+' && rest[0] != '-' || len(rest) == 1:
-		return t, false
+	p.clockLayout = clockLayout + m[4] + offsetLayout + m[6]
+	p.prefix = ""
+	if clock != "" {
+		p.prefix = s[:len(m[1])+len(m[2])]
 	}
-	offset, tail, ok := cutClock(rest[1:])
-	if rest[0] == '-' {
-		offset = -offset
-	}
-	t.ms -= offset.Milliseconds()
-	return t, ok && tail == ""
+	return p.day.at(p.clockLayout, clock+m[4]+offset+m[6])
 }
 
-// cutClock reads a time of day, if s starts with one: 17:05, 17:05:00.250, 170500, 5:05 PM or 05-PM.
-func cutClock(s string) (clock time.Duration, rest string, ok bool) {
-	var parts [3]int
-	digits, rest := cutDigits(s)
-	switch len(digits) {
-	case 0:
-		return 0, s, true
-	case 1, 2:
-		parts[0] = atoi(digits)
-		for i := 1; i < 3 && strings.HasPrefix(rest, ":"); i++ {
-			if digits, rest = cutDigits(rest[1:]); len(digits) != 2 {
-				return 0, "", false
-			}
-			parts[i] = atoi(digits)
-		}
-	case 4, 6:
-		parts = [3]int{atoi(digits[:2]), atoi(digits[2:4]), atoi(digits[4:])}
-	default:
-		return 0, "", false
-	}
-	if strings.HasPrefix(rest, ".") {
-		digits, rest = cutDigits(rest[1:])
-		clock = time.Duration(atoi((digits + "000")[:3])) * time.Millisecond
-	}
-	half := strings.TrimLeft(rest, " -")
-	if len(half) >= 2 && (strings.EqualFold(half[:2], "AM") || strings.EqualFold(half[:2], "PM")) {
-		if parts[0] > 12 {
-			return 0, "", false
-		}
-		parts[0] %= 12
-		rest = half[2:]
-		if strings.EqualFold(half[:2], "PM") {
-			parts[0] += 12
-		}
-	}
-	return clock + time.Duration(3600*parts[0]+60*parts[1]+parts[2])*time.Second, rest, parts[0] < 24 &&
-		parts[1] < 60 && parts[2] < 60
+// yearZeroMS is the day on which time.Parse puts a time without a date.
+const yearZeroMS = -62_167_219_200_000
+
+// at returns a time of day, with its zone, on the day that begins at s.
+func (s stamp) at(layout, clock string) (stamp, bool) {
+	t, err := time.ParseInLocation(layout, clock, time.UTC)
+	s.ms += t.UnixMilli() - yearZeroMS
+	return s, err == nil && s.inRange()
 }
+
+func (s stamp) inRange() bool { return s.ms >= firstMS && s.ms < lastMS }
 
 // isTime reports whether s is a time in either order of day and month.
 func isTime(s string) bool {
-	_, day := parseTime(s, dayFirst)
-	_, month := parseTime(s, monthFirst)
+	_, day := (&timeParser{order: dayFirst}).parse(s)
+	_, month := (&timeParser{order: monthFirst}).parse(s)
 	return day || month
 }
 
@@ -202,23 +205,25 @@ func isTime(s string) bool {
 func (t *table) detectDayOrder() error {
 	ambiguous := ""
 	ambiguousLine := 0
+	byDay := timeParser{order: dayFirst}
+	byMonth := timeParser{order: monthFirst}
 	for line, row := range t.body() {
 		field := t.timeText(row)
-		if !isTime(field) {
+		_, day := byDay.parse(field)
+		_, month := byMonth.parse(field)
+		if !day && !month {
 			continue
 		}
-		if _, ok := parseTime(field, unknownOrder); ok {
+		if _, ok := ParseTime(field); ok {
 			break
 		}
-		_, day := parseTime(field, dayFirst)
-		_, month := parseTime(field, monthFirst)
 		switch {
 		case !month:
-			t.order = dayFirst
+			t.times.order = dayFirst
 			t.notes.add("dates have the day before the month")
 			return nil
 		case !day:
-			t.order = monthFirst
+			t.times.order = monthFirst
 			t.notes.add("dates have the month before the day")
 			return nil
 		case ambiguous == "":

@@ -115,7 +115,7 @@ func TestFileIsRefusedIfAnotherReadingFitsBetter(t *testing.T) {
 			"2024010109 read better as a date and hour"},
 		{"day and month swapped", strings.NewReplacer("-01-02", "-02-01", "-01-03", "-03-01").Replace(right),
 			"day and month are swapped"},
-		{"points that group thousands", "date;close\n2024-01-02;998\n2024-01-03;1.002\n",
+		{"points that group thousands", "date,close\n2024-01-02,998\n2024-01-03,1.002\n",
 			"check for thousands separators"},
 		{"an open far below the low", daily("", "100,101,99,100,5 25,101,99,100,5"),
 			"x.csv:3: expected open and close within 5 %"},
