@@ -35,7 +35,7 @@ var given = map[string]string{
 	"docs/trading/uniswap.md":           "touch my_strategy.py",
 	"docs/reference/troubleshooting.md": "taud init agent\ncd agent\ntaud run",
 	"docs/strategies/backtest.md":       crossover,
-	"docs/reference/data.md":            crossover,
+	"docs/strategies/data.md":           crossover,
 	"docs/kubernetes/recovery.md":       "taud init agent\ncd agent\ntaud run\nctrl_c",
 	"docs/trading/daily.md":             runningFlat,
 }
