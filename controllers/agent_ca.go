@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/x509"
 	"fmt"
-	"os"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/status"
+	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 )
 
 // This file passes the operator's CA certificates on to the running agents. No event announces a change,
@@ -22,6 +22,9 @@ import (
 
 // caPoll is the time between two reads of the file.
 const caPoll = 5 * time.Second
+
+// maxAgentCABytes is the most that the ConfigMap with the certificates can hold.
+const maxAgentCABytes = 1 << 20
 
 // AgentCA is a PEM file with certificates for the agents to trust. It is safe for concurrent use.
 type AgentCA struct {
@@ -42,7 +45,7 @@ func ReadAgentCA(file string) (*AgentCA, error) {
 
 // read keeps the last certificates if the file has none, because no daemon starts with such a file.
 func (ca *AgentCA) read() error {
-	text, err := os.ReadFile(ca.file)
+	text, err := usertext.ReadFile(ca.file, maxAgentCABytes)
 	if err != nil {
 		return err
 	}

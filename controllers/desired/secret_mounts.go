@@ -150,7 +150,7 @@ func venueSecrets(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 // kubelet propagates edits of a Secret to the running pod.
 //
 // Some keys are optional: the other limits set by the Secret's owner, which package credential
-// reads, and the password of a keystore.
+// reads, their usual misspellings, which block buys, and the password of a keystore.
 func (s secretKeys) volume() *applycore.VolumeApplyConfiguration {
 	files := applycore.ProjectedVolumeSource().WithDefaultMode(0o440)
 	for _, name := range slices.Sorted(maps.Keys(s)) {
@@ -158,6 +158,9 @@ func (s secretKeys) volume() *applycore.VolumeApplyConfiguration {
 		var optional []string
 		if !slices.Equal(keys, archiveKeys) { // no limit applies to an archive
 			optional = credential.Limits()
+		}
+		if s[name][credential.APIKey] || s[name][credential.Key] {
+			optional = append(optional, credential.MisspeltLimits()...)
 		}
 		if s[name][credential.Key] {
 			optional = append(optional, credential.Password)

@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
+	"unicode/utf8"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
 
@@ -72,6 +75,7 @@ func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]
 		return nil, fmt.Errorf("spec.engine.specs: ConfigMap %s: expected at most %d keys, found %d",
 			own.Name, maxSpecKeys, keys)
 	}
+	own = withDecodedFiles(own)
 	set := maps.Clone(bundled)
 	var errs []error
 	supporting := map[string]contract.ID{}
@@ -118,6 +122,25 @@ func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]
 		return nil, fmt.Errorf("spec.engine.specs: ConfigMap %s: %w", own.Name, err)
 	}
 	return set, nil
+}
+
+// withDecodedFiles returns a copy of a ConfigMap with its files as the daemon reads them, so that both
+// compute the same digests. kubectl stores a file in UTF-16 under binaryData.
+func withDecodedFiles(own *corev1.ConfigMap) *corev1.ConfigMap {
+	// The daemon decodes the operator's copy again, so no second byte order mark may remain.
+	decode := func(content []byte) string { return strings.TrimLeft(string(usertext.Decode(content)), "\ufeff") }
+	decoded := &corev1.ConfigMap{ObjectMeta: own.ObjectMeta, Data: map[string]string{}}
+	for file, text := range own.Data {
+		decoded.Data[file] = decode([]byte(text))
+	}
+	decoded.BinaryData = maps.Clone(own.BinaryData)
+	for file, content := range own.BinaryData {
+		if text := decode(content); text != string(content) && utf8.ValidString(text) {
+			decoded.Data[file] = text
+			delete(decoded.BinaryData, file)
+		}
+	}
+	return decoded
 }
 
 // checkSize checks that the specs stay within the ledger's size limits. An agent runs only one

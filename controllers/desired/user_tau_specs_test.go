@@ -1,11 +1,13 @@
 package desired_test
 
 import (
+	"encoding/binary"
 	"fmt"
 	"maps"
 	"path"
 	"strings"
 	"testing"
+	"unicode/utf16"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -184,6 +186,22 @@ func TestSpecThatWouldFillTheOperatorsMemoryIsRefused(t *testing.T) {
 		if _, err := desired.ReplaceSpecs(specs.Bundled(), own(map[string]string{"kernel.tau": text})); err == nil ||
 			!strings.Contains(err.Error(), want) {
 			t.Errorf("expected an error with %q, found %.300v", want, err)
+		}
+	}
+}
+
+func TestSpecIsReadAsTheDaemonReadsItsFile(t *testing.T) {
+	want := longHold(t)
+	wide := []byte("\xff\xfe")
+	for _, unit := range utf16.Encode([]rune(want)) {
+		wide = binary.LittleEndian.AppendUint16(wide, unit)
+	}
+	for name, cm := range map[string]*corev1.ConfigMap{
+		"a byte order mark": own(map[string]string{"kernel.tau": "\ufeff" + want}),
+		"UTF-16":            {BinaryData: map[string][]byte{"kernel.tau": wide}},
+	} {
+		if set, err := desired.ReplaceSpecs(specs.Bundled(), cm); err != nil || set["kernel.tau"] != want {
+			t.Errorf("%s: want the text of the clean file, got %.20q, %v", name, set["kernel.tau"], err)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 )
 
 // CheckFiles checks the files that the configuration names: the user's specs, program and
@@ -118,8 +119,8 @@ func (c *Config) needCredential(p *agentspec.Problems, cred Credential) {
 	info, err := os.Stat(string(cred.File))
 	if err == nil && info.Mode().IsRegular() && info.Mode().Perm()&0o007 != 0 {
 		p.Add(cred.Key,
-			"expected a file that others cannot read or write, found mode %04o of %s: run chmod o= on the file",
-			info.Mode().Perm(), cred.File)
+			"expected a file that others cannot read or write, found mode %04o of %s: run chmod o= %s",
+			info.Mode().Perm(), cred.File, suggest.Quote(string(cred.File)))
 		return
 	}
 	c.needUsable(p, cred)
@@ -142,13 +143,17 @@ func (c *Config) needUsable(p *agentspec.Problems, cred Credential) {
 // missingCredential reports a credential that has no file.
 func (c *Config) missingCredential(p *agentspec.Problems, cred Credential) {
 	path := string(cred.File)
+	misnamed := cred.File.Misnamed()
 	switch secret := filepath.Dir(path); {
 	case cred.Optional:
+	case misnamed != "":
+		p.Add(cred.Key, "the Secret %q lacks the key %q, but has %q: rename that file to %s",
+			filepath.Base(secret), filepath.Base(path), misnamed, path)
 	case c.inPod:
 		p.Add(cred.Key, "%s", c.describeMissingKeys(cred))
 	case cred.Inbound:
 		p.Add(cred.Key, "expected a file with a token at %s, found none; create one: (umask 077; mkdir -p %s; "+
-			"openssl rand -hex 20 > %[1]s)", path, secret)
+			"openssl rand -hex 20 > %s)", path, suggest.Quote(secret), suggest.Quote(path))
 	default:
 		p.Add(cred.Key, "the Secret %q is missing, or lacks the key %q: there is no file %s",
 			filepath.Base(secret), filepath.Base(path), path)

@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 )
 
 // provenRules holds the latest results of newRules, so that the trials of a search share a proof.
@@ -66,7 +67,7 @@ func ReadRuleFiles(dir, kernel string) ([]v1alpha1.Rule, error) {
 		if err != nil || !info.Mode().IsRegular() {
 			return nil, fmt.Errorf("expected a readable file at %s, found %s", file, found(info, err))
 		}
-		text, err := os.ReadFile(file)
+		text, err := ReadTauFile(file)
 		if err != nil {
 			return nil, err
 		}
@@ -74,6 +75,12 @@ func ReadRuleFiles(dir, kernel string) ([]v1alpha1.Rule, error) {
 	}
 	return agentspec.RuleFiles(texts), nil
 }
+
+// maxTauFileBytes bounds any .tau file. The parser has lower limits for a spec and for a rule.
+const maxTauFileBytes = 1 << 20
+
+// ReadTauFile returns the text of a spec or a rule that a user has saved.
+func ReadTauFile(path string) ([]byte, error) { return usertext.ReadFile(path, maxTauFileBytes) }
 
 // IsFolder reports whether there is a folder at path.
 func IsFolder(path string) bool {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 )
 
 // TauFilesDigest returns a digest of the names and the texts of the .tau files that are directly in dir, or
@@ -20,7 +21,7 @@ func TauFilesDigest(dir string) string {
 	for _, name := range names {
 		var text []byte
 		if info, err := fs.Stat(folder, name); err == nil && info.Mode().IsRegular() {
-			text, _ = fs.ReadFile(folder, name)
+			text, _ = ReadTauFile(filepath.Join(dir, name))
 		}
 		fmt.Fprintf(digest, "%q %q\n", name, text)
 	}

@@ -169,7 +169,7 @@ func TestCredentialsMustBeThereAndNotReadableByOthers(t *testing.T) {
 	} {
 		expect(t, "error", fmt.Sprint(configtest.New(t, m, spec).CheckFiles()), fmt.Sprintf(
 			"spec.venue.%[2]s.secretRef: expected a file that others cannot read or write, "+
-				"found mode 0644 of %[1]s/%[3]s: run chmod o= on the file\n"+
+				"found mode 0644 of %[1]s/%[3]s: run chmod o= %[1]s/%[3]s\n"+
 				"spec.venue.%[2]s.secretRef: %[4]s", dir, want[0], want[1], want[2]))
 	}
 }

@@ -162,7 +162,8 @@ func (l *Ledger) writeManifest(entries []entry) error {
 // manifest and never changes one, so the open file keeps the state of this moment.
 func openManifest(dir string) (*os.File, error) {
 	path := filepath.Join(dir, manifestName)
-	if err := checkReadable(path); err != nil {
+	const most = 256 << 20 // about a million segments
+	if err := checkReadable(path, most); err != nil {
 		return nil, err
 	}
 	file, err := os.Open(path)

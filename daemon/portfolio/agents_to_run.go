@@ -181,6 +181,7 @@ func readKept(manifests *manifest.Cache, a *state.Agent, m config.Machine) (*age
 	if err != nil {
 		return nil, err
 	}
+	file.IgnoreStrayDocuments()
 	configs, err := file.ConfigsToRun()
 	if err != nil {
 		return nil, err

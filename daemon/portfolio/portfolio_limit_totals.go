@@ -100,6 +100,7 @@ func lastSums(path string, m config.Machine, file []*config.Config) (_ sums, ok 
 	if err != nil {
 		return sums{}, false
 	}
+	kept.IgnoreStrayDocuments()
 	configs, err := kept.ConfigsToRun()
 	if err != nil {
 		return sums{}, false

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
@@ -160,7 +161,16 @@ func TestHolderStartsDespiteAFaultThatNoSaleNeeds(t *testing.T) {
 			h.put("kernel.tau", "(")
 			h.machine.Kernel = filepath.Join(h.dir, "kernel.tau")
 		},
-		"the specs' folder is missing": func(h *hostAgent) { h.machine.SpecsDir = filepath.Join(h.dir, "gone") },
+		"the specs' folder is missing":   func(h *hostAgent) { h.machine.SpecsDir = filepath.Join(h.dir, "gone") },
+		"a limit of the key is misnamed": func(h *hostAgent) { h.put("secrets/kraken/max-order.txt", "50 USD") },
+		"an earlier release ran a file with a stray document": func(h *hostAgent) {
+			stray := h.manifest + "\n---\n  logLevel: info\n"
+			h.put("agent.yaml", stray)
+			known, err := state.List(filepath.Join(h.dir, "data"))
+			if err != nil || len(known) != 1 || os.WriteFile(known[0].KeptManifest(), []byte(stray), 0o600) != nil {
+				h.t.Errorf("want one agent with a kept manifest, got %v, %v", known, err)
+			}
+		},
 		"the source quotes another market": func(h *hostAgent) {
 			h.put("agent.yaml", strings.Replace(h.manifest, "/eth", "/btc", 1))
 		},

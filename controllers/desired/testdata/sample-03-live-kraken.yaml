@@ -3,7 +3,7 @@ metadata:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 250a09a0ebb06f3710f7515b76ae71260b4db9bceab6696e3da4d28b0dd78c67
-    taudaemon.io/template-digest: 478ed07bc5e0151aa1171f0eae4edca4ecd1edd2de3de367c1129991998e2f42
+    taudaemon.io/template-digest: 1d8da1a9f1dcccdd0bba53728d5e016baa4e36f850980c69b7dacb5a9bd7cdf4
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -188,5 +188,35 @@ spec:
             path: kraken/max-daily-buys
           - key: token-decimals
             path: kraken/token-decimals
+          - key: allowed-markets.txt
+            path: kraken/allowed-markets.txt
+          - key: allowed_markets
+            path: kraken/allowed_markets
+          - key: ALLOWED_MARKETS
+            path: kraken/ALLOWED_MARKETS
+          - key: allowedMarkets
+            path: kraken/allowedMarkets
+          - key: allowed-market
+            path: kraken/allowed-market
+          - key: max-order.txt
+            path: kraken/max-order.txt
+          - key: max_order
+            path: kraken/max_order
+          - key: MAX_ORDER
+            path: kraken/MAX_ORDER
+          - key: maxOrder
+            path: kraken/maxOrder
+          - key: max-orders
+            path: kraken/max-orders
+          - key: max-daily-buys.txt
+            path: kraken/max-daily-buys.txt
+          - key: max_daily_buys
+            path: kraken/max_daily_buys
+          - key: MAX_DAILY_BUYS
+            path: kraken/MAX_DAILY_BUYS
+          - key: maxDailyBuys
+            path: kraken/maxDailyBuys
+          - key: max-daily-buy
+            path: kraken/max-daily-buy
           name: kraken
           optional: true

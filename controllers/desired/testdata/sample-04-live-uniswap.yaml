@@ -3,7 +3,7 @@ metadata:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 250a09a0ebb06f3710f7515b76ae71260b4db9bceab6696e3da4d28b0dd78c67
-    taudaemon.io/template-digest: 166693c35ef91f20e5eebe10fdc155c580d42798f397908d6a68480e7c74503f
+    taudaemon.io/template-digest: 15364959f73f7f84627b7c1463ef4f0e3aab3d612e769a1a6b5e373f6360df8d
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -188,6 +188,36 @@ spec:
             path: wallet/max-daily-buys
           - key: token-decimals
             path: wallet/token-decimals
+          - key: allowed-markets.txt
+            path: wallet/allowed-markets.txt
+          - key: allowed_markets
+            path: wallet/allowed_markets
+          - key: ALLOWED_MARKETS
+            path: wallet/ALLOWED_MARKETS
+          - key: allowedMarkets
+            path: wallet/allowedMarkets
+          - key: allowed-market
+            path: wallet/allowed-market
+          - key: max-order.txt
+            path: wallet/max-order.txt
+          - key: max_order
+            path: wallet/max_order
+          - key: MAX_ORDER
+            path: wallet/MAX_ORDER
+          - key: maxOrder
+            path: wallet/maxOrder
+          - key: max-orders
+            path: wallet/max-orders
+          - key: max-daily-buys.txt
+            path: wallet/max-daily-buys.txt
+          - key: max_daily_buys
+            path: wallet/max_daily_buys
+          - key: MAX_DAILY_BUYS
+            path: wallet/MAX_DAILY_BUYS
+          - key: maxDailyBuys
+            path: wallet/maxDailyBuys
+          - key: max-daily-buy
+            path: wallet/max-daily-buy
           - key: password
             path: wallet/password
           name: wallet

@@ -70,12 +70,12 @@ func (f *Set) Bundled() bool { return f.Paths == [contract.Count]string{} }
 func (f *Set) readTexts() ([contract.Count]core.Spec, error) {
 	supporting := func(name string) ([]byte, error) {
 		if file := f.first(name); file != "" {
-			return os.ReadFile(file)
+			return config.ReadTauFile(file)
 		}
 		return specs.FS.ReadFile(name)
 	}
 	if kernel := f.Paths[contract.Kernel]; kernel != "" {
-		return engine.ReadTexts(supporting, os.ReadFile, kernel)
+		return engine.ReadTexts(supporting, config.ReadTauFile, kernel)
 	}
 	return engine.ReadTexts(supporting, specs.FS.ReadFile, f.bundledKernel)
 }
@@ -100,7 +100,7 @@ func (f *Set) Warnings() (all []string) {
 		if strings.HasPrefix(name, ".") || f.uses(file) {
 			continue
 		}
-		text, err := os.ReadFile(file)
+		text, err := config.ReadTauFile(file)
 		isRule := agentspec.IsRuleFile(path.Base(name), string(text))
 		switch {
 		case err != nil, !isRule && !slices.Contains(bundled, string(text)):
@@ -132,7 +132,6 @@ var declaresOutput = regexp.MustCompile(`(?m)^\w+\s*:.*:=\s*out\s+file`)
 // misnamed warns of each spec or rule in the folder that lacks the ending .tau, as when an editor has
 // appended .txt. Other endings, such as .bak, show that the file is not meant to be used.
 func (f *Set) misnamed() (all []string) {
-	const largest = 1 << 20
 	entries, _ := os.ReadDir(f.dir) // Reading the rule files reports this error.
 	for _, entry := range entries {
 		ending := path.Ext(entry.Name())
@@ -140,10 +139,10 @@ func (f *Set) misnamed() (all []string) {
 			continue
 		}
 		file := filepath.Join(f.dir, entry.Name())
-		if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || info.Size() > largest {
+		if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
 			continue
 		}
-		if text, _ := os.ReadFile(file); declaresOutput.Match(text) && !f.uses(file) {
+		if text, _ := config.ReadTauFile(file); declaresOutput.Match(text) && !f.uses(file) {
 			all = append(all, file+" is not used: its name must end in .tau")
 		}
 	}

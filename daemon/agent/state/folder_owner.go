@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 )
 
 // RefuseRoot returns an error if this process runs as root, and the first of these folders that exists belongs
@@ -42,8 +43,8 @@ func (a *Agent) closedFolder(err error) error {
 	for ; !visible && folder != filepath.Dir(folder); uid, visible = ownerOf(folder) {
 		folder = filepath.Dir(folder)
 	}
-	return fmt.Errorf("%w; %s belongs to the user %s, so run taud as that user, or run: sudo chown -R %s %[2]s",
-		err, folder, userName(uid), userName(os.Geteuid()))
+	return fmt.Errorf("%w; %s belongs to the user %s, so run taud as that user, or run: sudo chown -R %s %s",
+		err, folder, userName(uid), suggest.Quote(userName(os.Geteuid())), suggest.Quote(folder))
 }
 
 func ownerOf(path string) (uid int, known bool) {

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -97,7 +98,7 @@ func (a *Agent) CheckRecord() error {
 
 // KeptManifest returns the path of the copy of the file that the agent last ran with.
 func (a *Agent) KeptManifest() string {
-	if filepath.Ext(a.Daemon.Manifest) == ".toml" {
+	if strings.EqualFold(filepath.Ext(a.Daemon.Manifest), ".toml") {
 		return filepath.Join(a.Dir, "manifest.toml")
 	}
 	return filepath.Join(a.Dir, "manifest.yaml")

@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
 	"github.com/taudaemon/taudaemon/daemon/market/listing"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -186,7 +187,7 @@ func downloadAll(c *cobra.Command, sources []*wantedFile, d exchange.Download) (
 			break
 		}
 		for _, key := range source.keys {
-			flags = append(flags, "--data "+key+"="+path)
+			flags = append(flags, "--data "+suggest.Quote(key+"="+path))
 		}
 	}
 	if failed != nil {

@@ -27,6 +27,11 @@ func inlineRule(text string) string {
 	return fmt.Sprintf("risk: {rules: [{name: inline, tau: %q}]}", text)
 }
 
+// inUTF16 returns an ASCII text in big-endian UTF-16. The newline that put appends completes it.
+func inUTF16(text string) string {
+	return "\xfe\xff\x00" + strings.Join(strings.Split(text, ""), "\x00") + "\x00"
+}
+
 func TestCheckAcceptsOrExplainsEachRuleFile(t *testing.T) {
 	manifest := filepath.Join(folder(t), "agent.yaml")
 	for _, c := range []struct {
@@ -54,7 +59,10 @@ func TestCheckAcceptsOrExplainsEachRuleFile(t *testing.T) {
 		{"a", twoLosses(), 0, "is not used: its name must end in .tau"},
 		{"a.tau.bak", twoLosses(), 0, "is valid"},
 		{"notes.txt", "about ofire", 0, "is valid"},
-		{"a.tau", "\xff\xfeo\x00f\x00", 2, "expected text in UTF-8"},
+		{"a.tau", inUTF16(twoLosses()), 0, "a.tau: blocks buys while"},
+		{"a.tau.txt", inUTF16(twoLosses()), 0, "is not used: its name must end in .tau"},
+		{"a.tau", inUTF16(twoLosses())[2:], 2, "--specs-dir: a.tau:"},
+		{"a.tau", strings.Repeat("#", 2<<20), 2, "a.tau is too large: expected at most 1 MiB, found 2 MiB"},
 		{".#a.tau", "ofire (", 0, "is valid"},
 	} {
 		dir := t.TempDir()

@@ -34,7 +34,7 @@ func ResemblesRule(text string) bool {
 	readsFact := slices.ContainsFunc(inputPath.FindAllStringSubmatch(code, -1), func(match []string) bool {
 		return rules.IsFact(match[1])
 	})
-	unreadable := strings.Contains(text, "\x00") // as in UTF-16, which PowerShell writes
+	unreadable := strings.Contains(text, "\x00") // as in UTF-16 without a byte order mark
 	return code == "" || unreadable || readsFact || fireOutput.MatchString(code)
 }
 

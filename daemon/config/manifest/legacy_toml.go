@@ -21,6 +21,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -144,7 +145,7 @@ func (f *File) parseTOML(text []byte, dir string) error {
 	f.origin = tomlOrigin(f.origin.File, text)
 	t, err := decodeTOML(text)
 	if err != nil {
-		return f.tomlError(err)
+		return f.tomlError(err, text)
 	}
 	return f.convert(t, dir)
 }
@@ -223,10 +224,10 @@ func (f *File) convert(t *mission, dir string) error {
 // tomlDataDir returns paths.data_dir of an invalid file in the folder dir, or "". It decodes each
 // line separately, so that a typo elsewhere can't hide a ledger with an open position.
 func tomlDataDir(path, dir string) string {
-	if filepath.Ext(path) != ".toml" {
+	if !isTOML(path) {
 		return ""
 	}
-	text, _ := os.ReadFile(path) // The caller reports that.
+	text, _ := readFile(path) // The caller reports that.
 	var t mission
 	for line := range bytes.Lines(text) {
 		_ = toml.Unmarshal(line, &t.Paths)
@@ -295,7 +296,7 @@ func (t *mission) preferBundledSpecs(dir string) {
 	}
 }
 
-func (f *File) tomlError(err error) error {
+func (f *File) tomlError(err error, text []byte) error {
 	var problems agentspec.Problems
 	var unknown *toml.StrictMissingError
 	var syntax *toml.DecodeError
@@ -312,7 +313,9 @@ func (f *File) tomlError(err error) error {
 		}
 	case errors.As(err, &syntax):
 		line, _ := syntax.Position()
-		problems = append(problems, &agentspec.Error{Line: line, Message: tomlMessage(syntax)})
+		e := &agentspec.Error{Line: line, Message: tomlMessage(syntax)}
+		blameInvisible(e, text)
+		problems = append(problems, e)
 	default:
 		problems.Add("", "%v", err)
 	}
@@ -396,7 +399,7 @@ func FromTOML(path string) ([]byte, error) {
 			out = fmt.Appendf(out, "# Not converted: the unknown key %q\n", strings.Join(e.Key(), "."))
 		}
 	} else if err != nil {
-		return nil, f.tomlError(err)
+		return nil, f.tomlError(err, text)
 	}
 	if err := f.convert(t, filepath.Dir(path)); err != nil {
 		return nil, err
@@ -410,7 +413,8 @@ func FromTOML(path string) ([]byte, error) {
 		{"kernel", m.Kernel}, {"specs-dir", m.SpecsDir}, {"data-dir", m.DataDir}, {"tau-bin", m.TauBin},
 	} {
 		if flag[1] != "" {
-			out = fmt.Appendf(out, "# Run with --%s %q\n", flag[0], flag[1])
+			value := strings.ReplaceAll(suggest.Quote(flag[1]), "\n", "\n# ")
+			out = fmt.Appendf(out, "# Run with --%s %s\n", flag[0], value)
 		}
 	}
 	if m.TauBin != "" {

@@ -33,7 +33,7 @@ func ReadPortfolio(path string, m config.Machine) (*Portfolio, error) {
 	return parsePortfolio(path, text, m)
 }
 
-func isTOML(path string) bool { return filepath.Ext(path) == ".toml" }
+func isTOML(path string) bool { return strings.EqualFold(filepath.Ext(path), ".toml") }
 
 // parsePortfolio is ReadPortfolio for a text that has been read.
 func parsePortfolio(path string, text []byte, m config.Machine) (*Portfolio, error) {
@@ -184,6 +184,7 @@ func (f *File) parseYAML(text []byte) ([]*File, error) {
 	f.text = strings.Split(string(text), "\n")
 	f.strayExamples = strayExamples(string(text))
 	var found []*yamlv3.Node
+	var stray agentspec.Problems
 	for _, resource := range all {
 		name := member(resource, "kind")
 		meant := spelling.Closest(name.Value, []string{kind, policyKind})
@@ -202,8 +203,13 @@ func (f *File) parseYAML(text []byte) ([]*File, error) {
 				Path:    "kind",
 				Message: "must be " + meant + got(name.Value),
 			}
+		default:
+			if problem := strayDocument(resource); problem != nil {
+				stray = append(stray, problem)
+			}
 		}
 	}
+	f.strayDocuments = stray.Err(f.origin)
 	if len(found) == 0 {
 		return nil, &agentspec.Error{
 			File:    f.origin.File,
@@ -223,6 +229,7 @@ func (f *File) resources(text []byte) (all []*yamlv3.Node, err error) {
 	if err != nil {
 		e := f.syntaxError(err)
 		e.Line = failingLine(text, err)
+		blameInvisible(e, text)
 		return nil, e
 	}
 	aliases := expander{file: f.origin.File}

@@ -48,7 +48,7 @@ func parseSigningKey(text string) (key SigningKey, found string) {
 	block, _ := pem.Decode([]byte(text))
 	switch {
 	case block == nil && (!isLine(text) || strings.HasPrefix(text, "-----")):
-		return key, fmt.Sprintf("%d bytes of another form", len(text))
+		return key, otherForm(text)
 	case block == nil && isBareKey(text):
 		return key, "a private key without its BEGIN and END lines"
 	case block == nil:

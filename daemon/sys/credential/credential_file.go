@@ -4,17 +4,17 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"net"
 	"net/url"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
+	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 )
 
 // File is the path of a file that holds a credential: a key, a token, a password, or the URL of a
@@ -97,10 +97,28 @@ func (f File) line() (string, error) {
 		return "", err
 	}
 	if !isLine(text) {
-		return "", fmt.Errorf("%s: expected one line of printable characters, found %d bytes of another form",
-			f, len(text))
+		return "", fmt.Errorf("%s: expected one line of printable characters, found %s", f, otherForm(text))
 	}
 	return text, nil
+}
+
+// otherForm describes a text that is no credential, without quoting it.
+func otherForm(text string) string {
+	return fmt.Sprintf("%d bytes of another form%s", len(text), withInvisible(text))
+}
+
+// withInvisible returns a clause that names the first invisible character of text, or "".
+func withInvisible(text string) string {
+	if found := usertext.Invisible(text); found != "" {
+		return ", with " + found
+	}
+	return ""
+}
+
+// invisibleIn is withInvisible for the text of a limit.
+func (f File) invisibleIn(limit string) string {
+	text, _ := read(f.sibling(limit)) // A limit that can't be read has no characters.
+	return withInvisible(text)
 }
 
 // isLine reports whether text is one line of printable characters, without spaces.
@@ -135,8 +153,8 @@ func (f File) Expected() (Hidden[string], error) {
 		return Hidden[string]{}, err
 	}
 	if len(text) < leastExpected || !isLine(text) {
-		return Hidden[string]{}, fmt.Errorf("%s: expected one line of at least %d printable characters, "+
-			"found %d bytes of another form", f, leastExpected, len(text))
+		return Hidden[string]{}, fmt.Errorf("%s: expected one line of at least %d printable characters, found %s",
+			f, leastExpected, otherForm(text))
 	}
 	if variety(text) < leastVariety {
 		return Hidden[string]{}, fmt.Errorf("%s: expected a random token, found a guessable pattern; "+
@@ -182,7 +200,7 @@ func (f File) Hosts(usual ...string) ([]string, error) {
 	for i, host := range hosts {
 		if hosts[i] = strings.ToLower(host); !hostPattern.MatchString(hosts[i]) {
 			return nil, fmt.Errorf("%s: expected hosts such as api.kraken.com, without https:// and path, "+
-				"found another text as number %d", f.sibling(AllowedHosts), i+1)
+				"found another text as number %d%s", f.sibling(AllowedHosts), i+1, f.invisibleIn(AllowedHosts))
 		}
 	}
 	return hosts, err
@@ -204,7 +222,7 @@ func (f File) limit(name string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	values := strings.FieldsFunc(text, func(r rune) bool { return r <= ' ' || r == ',' })
+	values := strings.FieldsFunc(text, func(r rune) bool { return r <= ' ' || r == ',' || unicode.IsSpace(r) })
 	return append([]string{}, values...), nil
 }
 
@@ -217,17 +235,9 @@ func read(path string) (string, error) {
 }
 
 func readText(path string) (string, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return "", fmt.Errorf("%s: expected a readable file: %w", path, errors.Unwrap(err))
+	text, err := usertext.ReadFile(path, longest)
+	if failed, ok := errors.AsType[*fs.PathError](err); ok {
+		return "", fmt.Errorf("%s: expected a readable file: %w", path, failed.Err)
 	}
-	defer func() { _ = file.Close() }() // nothing was written
-	text, err := io.ReadAll(io.LimitReader(file, longest+1))
-	if err != nil {
-		return "", fmt.Errorf("%s: expected a readable file: %w", path, errors.Unwrap(err))
-	}
-	if len(text) > longest {
-		return "", fmt.Errorf("%s: expected at most %d bytes, found more", path, longest)
-	}
-	return strings.TrimSpace(string(text)), nil
+	return strings.TrimSpace(string(text)), err
 }

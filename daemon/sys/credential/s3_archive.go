@@ -93,6 +93,10 @@ func (d Dir) ArchiveKey(key string) (Hidden[string], error) {
 	}
 	text, err := f.line()
 	if OptionalInArchive(key) && errors.Is(err, fs.ErrNotExist) {
+		if entry := f.Misnamed(); entry != "" {
+			return Hidden[string]{}, fmt.Errorf("%s: expected the name %s; rename or remove this entry",
+				f.sibling(entry), key)
+		}
 		return Hide(""), nil
 	}
 	if key == ArchiveURL && err == nil {

@@ -65,6 +65,9 @@ func (l SpendLimit) Daily() bool { return l.Key.has(MaxDailyBuys) }
 
 // allow implements Allow, and returns the limit of a day's buys.
 func (l SpendLimit) allow(cost fixed.Value) (daily fixed.Value, err error) {
+	if err := l.Key.checkLimitNames(); err != nil {
+		return 0, err
+	}
 	// Any limit makes allowed-markets mandatory. Otherwise an editor of the manifest could spend
 	// the allowed amount on any coin.
 	if !l.Required && !slices.ContainsFunc([]string{AllowedMarkets, MaxOrder, MaxDailyBuys}, l.Key.has) {
@@ -105,9 +108,9 @@ func (l SpendLimit) amount(limit string, required bool) (fixed.Value, error) {
 	found := unlimited
 	for pair := range slices.Chunk(values, 2) {
 		amount, err := fixed.Parse(pair[0])
-		if err != nil || amount < 0 || len(pair) < 2 {
+		if err != nil || amount < 0 || len(pair) < 2 || isNumber(pair[1]) {
 			return 0, fmt.Errorf("%s: expected amounts of at least 0, each followed by its asset, such as 5000 %s, "+
-				"found another text", l.Key.sibling(limit), l.quote())
+				"found another text%s", l.Key.sibling(limit), l.quote(), l.Key.invisibleIn(limit))
 		}
 		if !strings.EqualFold(pair[1], l.quote()) {
 			continue
@@ -118,9 +121,16 @@ func (l SpendLimit) amount(limit string, required bool) (fixed.Value, error) {
 		found = amount
 	}
 	if found == unlimited {
-		return 0, &DeniedError{File: l.Key, Limit: limit, Wanted: "an amount of " + l.quote(), Missing: missing}
+		return 0, l.Key.lacks(limit, "an amount of "+l.quote(), missing)
 	}
 	return found, nil
+}
+
+// isNumber reports whether the word in an asset's place is a number. 1,500,250 USD would otherwise
+// be read as 1 of the asset 500, and 250 USD.
+func isNumber(word string) bool {
+	_, err := fixed.Parse(word)
+	return err == nil
 }
 
 // Buy is an order that counts toward max-daily-buys.

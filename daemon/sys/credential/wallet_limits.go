@@ -81,7 +81,16 @@ func (f File) holds(limit, value string) error {
 	if slices.ContainsFunc(values, func(v string) bool { return strings.EqualFold(v, value) }) {
 		return nil
 	}
-	return &DeniedError{File: f, Limit: limit, Wanted: value, Missing: err != nil}
+	return f.lacks(limit, value, err != nil)
+}
+
+// lacks returns the *DeniedError for a limit without the wanted value, which may seem to be there.
+func (f File) lacks(limit, wanted string, missing bool) error {
+	denied := &DeniedError{File: f, Limit: limit, Wanted: wanted, Missing: missing}
+	if invisible := f.invisibleIn(limit); invisible != "" {
+		return fmt.Errorf("%w. That entry was saved%s", denied, strings.TrimPrefix(invisible, ","))
+	}
+	return denied
 }
 
 // has reports whether the owner has set a limit. One that cannot be read counts as set.

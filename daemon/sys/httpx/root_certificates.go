@@ -16,11 +16,15 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
+	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 )
 
 // EnvCADir names a folder with certificates that are trusted besides the machine's. The operator
 // sets it.
 const EnvCADir = "TAUD_CA_DIR"
+
+// MaxCertificatesBytes bounds a file of certificates. All public roots together have about 250 KiB.
+const MaxCertificatesBytes = 16 << 20
 
 // rereadPause is the least time between two reads of the folder.
 const rereadPause = 2 * time.Second
@@ -103,7 +107,7 @@ func machineBundle() []byte {
 		files = []string{file}
 	}
 	for _, file := range files {
-		if text, err := os.ReadFile(file); err == nil {
+		if text, err := usertext.ReadFile(file, MaxCertificatesBytes); err == nil {
 			return text
 		}
 	}
@@ -175,7 +179,7 @@ func addCertificates(to *x509.CertPool, dir string) error {
 		return errors.Join(fmt.Errorf("expected files with certificates in %s, found none", dir), err)
 	}
 	for _, file := range files {
-		text, err := os.ReadFile(file)
+		text, err := usertext.ReadFile(file, MaxCertificatesBytes)
 		if err != nil {
 			return err
 		}

@@ -21,15 +21,20 @@ func Namespace(name string) Flag { return Flag{Name: "-n", Value: name} }
 
 var plainValue = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 
+// Quote returns word as one argument of a POSIX shell. A word that needs no quotes gets none.
+func Quote(word string) string {
+	if plainValue.MatchString(word) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
 // Join returns the flags as a shell reads them, each after a space.
 func Join(flags ...Flag) string {
 	var text strings.Builder
 	for _, f := range flags {
-		switch {
-		case plainValue.MatchString(f.Value):
-			text.WriteString(" " + f.Name + " " + f.Value)
-		case f.Value != "":
-			text.WriteString(" " + f.Name + " '" + strings.ReplaceAll(f.Value, "'", `'\''`) + "'")
+		if f.Value != "" {
+			text.WriteString(" " + f.Name + " " + Quote(f.Value))
 		}
 	}
 	return text.String()
@@ -44,7 +49,7 @@ var (
 
 	// nextWord matches a word without the punctuation after it. A flag that takes a value includes it.
 	nextWord = regexp.MustCompile(
-		`^ (?:(-n|--(?:incident|keep|for|agent|config|accept-limits)) )?('[^']*'|\S*[^\s.,;:)"])`)
+		`^ (?:(-n|--(?:incident|keep|for|agent|config|accept-limits)) )?((?:'[^']*'|\\')+|\S*[^\s.,;:)"])`)
 	// knownWord matches a flag without a value, a placeholder, a position of the kill switch, or an ID.
 	knownWord = regexp.MustCompile(`^(--(all|details|keep-coins|not-executed|previous|show-labels|specs|strategy|` +
 		`trade|venue)|[A-Z][A-Z-]+|Off|Pause|Flatten|[0-9a-f]{12,})$`)

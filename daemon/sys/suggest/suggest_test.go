@@ -1,6 +1,7 @@
 package suggest_test
 
 import (
+	"os/exec"
 	"strings"
 	"testing"
 
@@ -59,5 +60,22 @@ func TestTaudNeverChangesWhichAgentsACommandNames(t *testing.T) {
 		if got := suggest.Taud(text, flags); got != want {
 			t.Errorf("want %q, got %q", want, got)
 		}
+	}
+}
+
+func TestQuotedWordReachesTheCommandUnchanged(t *testing.T) {
+	for _, word := range []string{"data/eth", "", "my agents", "it's", `"$HOME" ~ * \`, "a\nb"} {
+		got, err := exec.Command("sh", "-c", "printf '[%s]' "+suggest.Quote(word)).Output()
+		if err != nil || string(got) != "["+word+"]" {
+			t.Errorf("want [%s], got %s, %v", word, got, err)
+		}
+	}
+}
+
+func TestFlagIsNotAddedInsideAQuotedValue(t *testing.T) {
+	command := "taud run --config " + suggest.Quote("Bob's own agents/a.yaml")
+	got := suggest.Taud(command, func([]string) []suggest.Flag { return []suggest.Flag{{Name: "--agent", Value: "a"}} })
+	if want := command + " --agent a"; got != want {
+		t.Errorf("want %s, got %s", want, got)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 )
 
 // Execute runs the command that args name. Call it once for a tree, when that is complete.
@@ -95,11 +96,11 @@ func argsError(c *cobra.Command, accepts cobra.PositionalArgs, args []string, er
 		}
 	}
 	if i := slices.IndexFunc(args, manifestName.MatchString); i >= 0 && c.Flag("config") != nil {
-		return fmt.Errorf("%s; did you mean %s --config %s?", problem, c.CommandPath(), args[i])
+		return fmt.Errorf("%s; did you mean %s --config %s?", problem, c.CommandPath(), suggest.Quote(args[i]))
 	}
 	if extra != "" && c.Flag("ledger") != nil && c.Flag("agent") != nil {
 		return fmt.Errorf("%s; write --ledger %s if that is a ledger's folder, or name an agent with --agent",
-			problem, extra)
+			problem, suggest.Quote(extra))
 	}
 	if agentName.MatchString(extra) && c.Flag("agent") != nil { // kubectl tau takes the name as an argument
 		return fmt.Errorf("%s; to name an agent, write --agent %s", problem, extra)

@@ -30,33 +30,16 @@ func Decode(content []byte) []byte {
 // is a [*TooLargeError]: at once for a regular file, and after limit bytes for a pipe or a device.
 // Other errors are those of [os.ReadFile].
 func ReadFile(path string, limit int64) ([]byte, error) {
-	content, err := ReadBytes(path, limit)
-	if err != nil {
-		return nil, err
-	}
-	return Decode(content), nil
-}
-
-// ReadBytes is like [ReadFile], but returns the bytes as they are stored.
-func ReadBytes(path string, limit int64) ([]byte, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
-	return readAtMost(file, path, limit)
+	return ReadAll(file, path, limit)
 }
 
 // ReadAll is like [ReadFile] for a stream, such as the standard input. Errors call it name.
 func ReadAll(r io.Reader, name string, limit int64) ([]byte, error) {
-	content, err := readAtMost(r, name, limit)
-	if err != nil {
-		return nil, err
-	}
-	return Decode(content), nil
-}
-
-func readAtMost(r io.Reader, name string, limit int64) ([]byte, error) {
 	if file, ok := r.(*os.File); ok {
 		if info, err := file.Stat(); err == nil && info.Mode().IsRegular() && info.Size() > limit {
 			return nil, &TooLargeError{Name: name, Size: info.Size(), Limit: limit}
@@ -69,7 +52,7 @@ func readAtMost(r io.Reader, name string, limit int64) ([]byte, error) {
 	if int64(len(content)) > limit {
 		return nil, &TooLargeError{Name: name, Limit: limit}
 	}
-	return content, nil
+	return Decode(content), nil
 }
 
 // A TooLargeError reports an input of more bytes than its limit.

@@ -20,7 +20,7 @@ const (
 // Parse reads a spec. It fails if the text is not UTF-8, has a syntax error, or exceeds a limit
 // such as [MaxSource]. [Findings] returns each [*Error] with its position.
 func Parse(file string, src []byte) (*Spec, error) {
-	src = bytes.TrimPrefix(src, []byte("\uFEFF")) // Some editors write a byte order mark.
+	src = bytes.TrimPrefix(src, []byte("\uFEFF")) // A spec in a ledger may have a byte order mark.
 	s := newSource(file, src)
 	if len(src) > MaxSource {
 		return nil, &Error{
@@ -75,6 +75,7 @@ func (p *parser) spec() (spec *Spec, err error) {
 				// The file could be a credential, so do not quote it.
 				e = &Error{File: e.File, Pos: e.Pos,
 					Msg: `not a Tau spec: expected a declaration such as i1 : sbf := in file("i1.in"). or "always"`}
+				e.Msg += invisibleCause(p.src.lines, e.Pos.Line)
 			}
 			spec = nil
 			err = e
@@ -498,4 +499,18 @@ func (p *parser) failf(format string, args ...any) { p.failAt(p.tok.pos, format,
 
 func (p *parser) failAt(pos Pos, format string, args ...any) {
 	panic(p.src.errorf(pos, format, args...))
+}
+
+// invisibleCause returns a clause for an error in a line that looks right in an editor, or "".
+func invisibleCause(lines []string, number int) string {
+	if number < 1 || number > len(lines) {
+		return ""
+	}
+	switch line := strings.TrimSpace(lines[number-1]); {
+	case strings.Contains(lines[number-1], "\u00a0"):
+		return "; this line has a no-break space (U+00A0)"
+	case strings.Contains(line, "\r"):
+		return "; its lines end in CR alone, so save it with LF or CRLF"
+	}
+	return ""
 }

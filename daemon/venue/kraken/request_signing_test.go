@@ -57,7 +57,7 @@ func TestBadCredentialsAreRefusedWithTheirFileAndWithoutTheirContent(t *testing.
 		"two lines": {good("two", "SECRET-1\nSECRET-2"), secret, dir +
 			"/two: expected one line of printable characters, found 17 bytes of another form"},
 		"a key too long": {good("long", strings.Repeat("SECRET", 20_000)), secret, dir +
-			"/long: expected at most 65536 bytes, found more"},
+			"/long is too large: expected at most 64 KiB, found 117 KiB; check that it is the right file"},
 		"a secret of no base64": {key, good("plain", "SECRET!"),
 			dir + "/plain: expected a private key in base64, found something else"},
 	} {

@@ -69,7 +69,7 @@ func TestKeysAreReadFromFilesAndNeverShown(t *testing.T) {
 			"geth account update rewrites"},
 		{"nothing", write("empty", ""), "", account, "found neither"},
 		{"no file", none, "", account, "expected a readable file"},
-		{"a file far too long", write("long", strings.Repeat("0", 64<<10+1)), "", account, "at most 65536 bytes"},
+		{"a file far too long", write("long", strings.Repeat("0", 64<<10+1)), "", account, "at most 64 KiB"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			key, err := readKey("https://node.example/v3/x", c.file, c.password, c.account)

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"bytes"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -14,7 +15,11 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 )
+
+// maxSecretsBytes has room for ten Secrets of the largest size that Kubernetes stores.
+const maxSecretsBytes = 16 << 20
 
 // pipedSecrets holds the keys of each Secret that taud check has read from its standard input.
 type pipedSecrets map[string]map[string]string
@@ -38,8 +43,12 @@ func readSecrets(in io.Reader) (pipedSecrets, error) {
 			return nil, errNoSecrets
 		}
 	}
+	text, err := usertext.ReadAll(in, "the standard input", maxSecretsBytes)
+	if err != nil {
+		return nil, fmt.Errorf("--secrets-dir -: %w", err)
+	}
 	all := pipedSecrets{}
-	for decoder := yamlv3.NewDecoder(in); ; {
+	for decoder := yamlv3.NewDecoder(bytes.NewReader(text)); ; {
 		var d *secretDocument
 		switch err := decoder.Decode(&d); {
 		case errors.Is(err, io.EOF) && len(all) > 0:

@@ -88,10 +88,19 @@ func (a *AgentFlags) AddTo(c *cobra.Command, more ...flagGroup) {
 	for _, add := range append(more, locationFlags) {
 		add(a, flags)
 	}
-	variable := func(f *pflag.Flag) string { return "TAUD_" + strings.ToUpper(strings.ReplaceAll(f.Name, "-", "_")) }
-	flags.VisitAll(func(f *pflag.Flag) { f.Usage += " [$" + variable(f) + "]" })
+	variable := func(f *pflag.Flag) string {
+		return variablePrefix + strings.ToUpper(strings.ReplaceAll(f.Name, "-", "_"))
+	}
+	var variables []string
+	flags.VisitAll(func(f *pflag.Flag) {
+		f.Usage += " [$" + variable(f) + "]"
+		variables = append(variables, variable(f))
+	})
 	c.Flags().AddFlagSet(flags)
 	c.PreRunE = func(*cobra.Command, []string) (err error) {
+		for _, warning := range misspeltVariables(os.Environ(), variables) {
+			fmt.Fprintln(c.ErrOrStderr(), "warning:", warning)
+		}
 		flags.VisitAll(func(f *pflag.Flag) {
 			if value := os.Getenv(variable(f)); value != "" && !f.Changed && f.Value.Set(value) != nil {
 				err = fmt.Errorf("%s: expected %s, as for --%s", variable(f), usage.Expected(f), f.Name)

@@ -1,6 +1,7 @@
 package ledgercmd
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
+	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 )
 
 func proveCommand() *cobra.Command {
@@ -56,11 +58,11 @@ func verifyProofCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			text, err := os.ReadFile(args[0])
+			text, err := usertext.ReadFile(args[0], maxProofBytes)
 			if err != nil {
 				return err
 			}
-			p, err := ledger.ParseProof(text)
+			p, err := ledger.ParseProof(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))) // It may come by mail.
 			if err != nil {
 				return cli.AsCheckFailure(err)
 			}

@@ -17,6 +17,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
+	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 )
 
 // saveStatus ends an error about a head that can't be used.
@@ -101,13 +103,13 @@ func readHeads(file string, stdin io.Reader) ([]ledger.SavedHead, error) {
 		err = errors.New("expected a value, found an empty one")
 	case "-":
 		file = "standard input"
-		text, err = io.ReadAll(stdin)
+		text, err = usertext.ReadAll(stdin, file, maxHeadsBytes)
 	default:
-		text, err = os.ReadFile(file)
+		text, err = usertext.ReadFile(file, maxHeadsBytes)
 	}
 	if errors.Is(err, syscall.EISDIR) {
 		return nil, fmt.Errorf("expected a file, found the folder %s; for all its files, write %s",
-			file, filepath.Join(file, "*"))
+			file, suggest.Quote(filepath.Clean(file))+"/*")
 	}
 	if err != nil {
 		return nil, err

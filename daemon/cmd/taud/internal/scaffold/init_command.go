@@ -22,6 +22,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/strategy/python"
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
@@ -141,7 +142,7 @@ func printNextStep(out io.Writer, path, command string) error {
 	}
 	where := ""
 	if dir := filepath.Dir(path); dir != "." {
-		where = ", in the folder " + dir
+		where = ", in the folder " + suggest.Quote(dir)
 	}
 	p.Linef("next: taud %s%s", command, where)
 	return p.Err()

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
@@ -84,7 +84,7 @@ func specCheckCommand() *cobra.Command {
 // spec is a result, not an error.
 func checkSpec(file string) (checkedSpec, error) {
 	s := checkedSpec{File: file}
-	src, err := os.ReadFile(file)
+	src, err := config.ReadTauFile(file)
 	if err != nil {
 		return s, err
 	}

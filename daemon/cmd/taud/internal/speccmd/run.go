@@ -1,11 +1,11 @@
 package speccmd
 
 import (
+	"bytes"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,8 +13,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
 )
+
+// maxInputsBytes bounds the file of --inputs. It has room for a million rows of a kernel's inputs.
+const maxInputsBytes = 64 << 20
 
 func specRunCommand() *cobra.Command {
 	var inputs string
@@ -26,7 +31,7 @@ func specRunCommand() *cobra.Command {
 			"then one row of decimal values per step.\n" +
 			"The output is CSV too: the output streams in declaration order, with the initial rows first.",
 		RunE: func(c *cobra.Command, args []string) error {
-			src, err := os.ReadFile(args[0])
+			src, err := config.ReadTauFile(args[0])
 			if err != nil {
 				return err
 			}
@@ -34,12 +39,11 @@ func specRunCommand() *cobra.Command {
 			if err != nil {
 				return cli.CheckError{Err: err}
 			}
-			f, err := os.Open(inputs)
+			rows, err := usertext.ReadFile(inputs, maxInputsBytes)
 			if err != nil {
 				return err
 			}
-			defer f.Close()
-			return runSpec(p, inputs, f, c.OutOrStdout())
+			return runSpec(p, inputs, bytes.NewReader(rows), c.OutOrStdout())
 		},
 	}
 	c.Flags().StringVar(&inputs, "inputs", "", "the CSV file of the inputs")

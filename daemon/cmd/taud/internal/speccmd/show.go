@@ -3,12 +3,12 @@ package speccmd
 import (
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/tau/process"
 )
 
@@ -61,7 +61,7 @@ func specShowCommand() *cobra.Command {
 }
 
 func showSpecFile(w io.Writer, file string) error {
-	src, err := os.ReadFile(file)
+	src, err := config.ReadTauFile(file)
 	if err != nil {
 		return err
 	}
