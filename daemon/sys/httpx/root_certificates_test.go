@@ -87,13 +87,14 @@ func TestRotatedCAIsTrustedWithoutARestart(t *testing.T) {
 	t.Cleanup(server.Close)
 	t.Cleanup(func() { roots.Store(nil) })
 	rotated := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+	recently := time.Now().Add(-rereadPause) // Older certificates would also be read in the background.
 	for name, c := range map[string]struct {
 		file   []byte
 		readAt time.Time
 		want   error
 	}{
-		"rotated":      {file: rotated},
-		"half written": {file: rotated[:100], want: ErrCertificate},
+		"rotated":      {file: rotated, readAt: recently},
+		"half written": {file: rotated[:100], readAt: recently, want: ErrCertificate},
 		"just read":    {file: rotated, readAt: time.Now().Add(time.Hour), want: ErrCertificate},
 	} {
 		dir := t.TempDir()
