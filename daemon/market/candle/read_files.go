@@ -17,6 +17,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 )
 
 const (
@@ -137,7 +139,7 @@ func (r *reader) open(name string) error {
 		return err
 	case info.IsDir():
 		return refuse(name, 0, "expected a file, found a folder; name its files, such as %s/*.csv",
-			shellQuote(filepath.Clean(name)))
+			suggest.Quote(filepath.Clean(name)))
 	case !info.Mode().IsRegular():
 		return r.pipe(name, f)
 	}
@@ -252,5 +254,3 @@ func (r *reader) table(s *source) error {
 	r.budget -= s.used
 	return err
 }
-
-func shellQuote(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/taudaemon/taudaemon/daemon/sys/suggest"
 	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 )
 
@@ -111,7 +112,7 @@ func (s *source) detectFormat() error {
 		if bytes.HasPrefix(raw, []byte(format.magic)) {
 			return refuse(s.name, 0, "%s is not supported; convert it with pandas and pyarrow:\n"+
 				`  python3 -c 'import sys, pandas; pandas.read_%s(sys.argv[1]).to_csv(sys.argv[2])' %s %s`,
-				format.name, strings.ToLower(format.name), shellQuote(s.name), shellQuote(s.name+".csv"))
+				format.name, strings.ToLower(format.name), suggest.Quote(s.name), suggest.Quote(s.name+".csv"))
 		}
 	}
 	decoded, err := io.ReadAll(usertext.NewReader(bytes.NewReader(raw)))
