@@ -63,6 +63,22 @@ func TestDecidableFilesLoad(t *testing.T) {
 	}
 }
 
+func TestThousandsSeparatorsOfSpreadsheets(t *testing.T) {
+	for price, want := range map[string]string{
+		"42 000,5": "42000.5", "42\u00a0000,125": "42000.125", "1\u202f042\u202f000": "1042000",
+		"42'000.5": "42000.5", "42’000.125": "42000.125", "42 000.5": "42000.5",
+		"42 00,5": "refused", "4200 000": "refused", "1,042 000.5": "refused",
+	} {
+		got := "refused"
+		if s, err := read("date;close\n2024-01-13;" + price + "\n2024-01-14;" + price); err == nil {
+			got = s.Candles[0].Close.String()
+		}
+		if got != want {
+			t.Errorf("%q: want %s, got %s", price, want, got)
+		}
+	}
+}
+
 func TestAmbiguousFileIsRefusedWithItsCause(t *testing.T) {
 	const (
 		point     = `x.csv:2: the point in "42.000" may mark decimals or thousands`

@@ -106,15 +106,26 @@ func (d decimal) distorted(v fixed.Value) bool {
 	return math.Abs(exact-float64(v)) > exact/1000
 }
 
-// These match a number that has a decimal point, and one that has a decimal comma. Both allow
-// thousands separators, so both match 1,234.
-var (
-	withPoint = regexp.MustCompile(`^\$?(\d*|[1-9]\d{0,2}(,\d{3})+)(\.\d*)?([eE][-+]?\d+|[KMB])?$`)
-	withComma = regexp.MustCompile(`^\$?(\d*|[1-9]\d{0,2}(\.\d{3})+)(,\d*)?([eE][-+]?\d+|[KMB])?$`)
+// groupMarks separate thousands in either notation: spaces as in France, and apostrophes as in Switzerland.
+const groupMarks = " \u00a0\u202f'’"
 
-	fromPoint = strings.NewReplacer(",", "", "$", "", "K", "e3", "M", "e6", "B", "e9")
-	fromComma = strings.NewReplacer(".", "", ",", ".", "$", "", "K", "e3", "M", "e6", "B", "e9")
+// withPoint matches a number that has a decimal point, and withComma one that has a decimal comma. Both
+// allow thousands separators, so both match 1,234.
+var (
+	withPoint, fromPoint = notation(".", ",")
+	withComma, fromComma = notation(",", ".")
 )
+
+// notation returns the pattern of the numbers with these separators, and what rewrites them for parseDecimal.
+func notation(decimals, thousands string) (*regexp.Regexp, *strings.Replacer) {
+	whole := `\d*|[1-9]\d{0,2}(([` + thousands + `]\d{3})+|([` + groupMarks + `]\d{3})+)`
+	pairs := []string{decimals, ".", "K", "e3", "M", "e6", "B", "e9"}
+	for _, mark := range "$" + thousands + groupMarks {
+		pairs = append(pairs, string(mark), "")
+	}
+	return regexp.MustCompile(`^\$?(` + whole + `)([` + decimals + `]\d*)?([eE][-+]?\d+|[KMB])?$`),
+		strings.NewReplacer(pairs...)
+}
 
 // number reads a field in the table's notation.
 func (t *table) number(field string) (decimal, bool) {
