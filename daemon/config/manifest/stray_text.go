@@ -22,7 +22,7 @@ func strayDocument(n *yamlv3.Node) *agentspec.Error {
 			Message: "this YAML document has no kind, so its settings would be ignored: " +
 				"remove the --- above it, or add the kind",
 		}
-	case member(n, "apiVersion").Value == v1alpha1.GroupVersion.String():
+	case strings.HasPrefix(member(n, "apiVersion").Value, v1alpha1.GroupVersion.Group+"/"):
 		return &agentspec.Error{
 			Line:    member(n, "kind").Line,
 			Path:    "kind",
