@@ -49,6 +49,7 @@ func TestPushedExitSellsUnlessItLeavesADoubt(t *testing.T) {
 		{`{'want': 'flat'}`, "flat"},
 		{`{“want”: “flat”}`, "flat"},
 		{`'{want:flat}'`, "flat"},
+		{`"{\n  \"want\": \"flat\"\n}"`, "flat"},
 		{`{"want": "flat", "market": "", "previous": 7}`, "flat"},
 
 		{form, refused + "invalid multipart"},
@@ -56,6 +57,8 @@ func TestPushedExitSellsUnlessItLeavesADoubt(t *testing.T) {
 		{`{"want": "long", "want": "flat"}`, refused + "want: expected one value"},
 		{`want=flat&WANT=keep`, refused + "want: expected one value"},
 		{`want=sell&size=50%`, refused + "size:"},
+		{`{"want": "sell", "percentage": 50}`, refused + "percentage:"},
+		{`"{\"want\": \"flat\", \"market\": \"DOGEUSD\"}"`, refused + "market:"},
 		{`want=flat&market=DOGE%`, refused + "market:"},
 		{`{"want": "flat", "why": "a "b"", "market": "DOGEUSD"}`, refused + "market: expected ETH/USD"},
 		{`{"want": "flat" "market": "DOGEUSD"}`, refused + "market: expected ETH/USD"},
@@ -66,6 +69,7 @@ func TestPushedExitSellsUnlessItLeavesADoubt(t *testing.T) {
 
 		{`{"want": "LONG", "id": 7, "market": "kraken:ethusd"}`, "long"},
 		{`{"want": "long", "why": "a "b""}`, refused + "invalid JSON"},
+		{`"{\"want\": \"long\"}"`, refused + "invalid JSON"},
 		{`want=long&why=up 3% today`, refused + "why:"},
 		{`{"want": "long", "size": 0.1, "size": 1}`, refused + "size:"},
 		{`{"want": "long", "market": ""}`, refused + "market:"},
@@ -197,8 +201,9 @@ func TestTradingViewMessagesOfTheGuide(t *testing.T) {
 func TestWebhookTokenOfTheGuideOnlyProposes(t *testing.T) {
 	tier.Program(t, "openssl")
 	i, file := offline(t)
-	shell := exec.CommandContext(t.Context(), "sh", "-ec", "mkdir -p secrets/inbox; cp token secrets/inbox\n"+
-		fromGuide(t, `.*openssl dgst.*`)+"\ncat webhook-token")
+	const savedOnWindows = `mkdir -p secrets/inbox; printf '%s\r\n' "$(cat token)" >secrets/inbox/token`
+	shell := exec.CommandContext(t.Context(), "sh", "-ec",
+		savedOnWindows+"\n"+fromGuide(t, `.*openssl dgst.*`)+"\ncat webhook-token")
 	shell.Dir = filepath.Dir(file)
 	out, err := shell.Output()
 	if err != nil {

@@ -149,6 +149,10 @@ var afterField = regexp.MustCompile(`^\s*([,}"]|$)`)
 // The key want must be a complete field of the outermost object. Everything else that looks like a
 // field counts too, wherever it is, so that a second want, a size or a market can still prevent the sale.
 func salvageExit(text []byte) signal {
+	// A sender may encode its object twice, as Python's requests does with json=json.dumps(signal).
+	if inner, err := jsontext.AppendUnquote(nil, text); err == nil {
+		text = inner
+	}
 	s := signal{}
 	hasWant := false
 	depth, counted := 0, 0

@@ -44,7 +44,10 @@ var plainKey = regexp.MustCompile(`^[a-z_][a-z0-9_-]{0,19}$`)
 
 // partialExitKeys are the keys with which a sender may ask to sell only a part: ours, and those that are common
 // in the alerts for other trading bots.
-var partialExitKeys = []string{"size", "amount", "hold", "share", "percent", "quantity", "qty", "contracts"}
+var partialExitKeys = []string{
+	"size", "amount", "hold", "share", "percent", "quantity", "qty", "contracts",
+	"percentage", "pct", "qty_percent", "fraction", "portion",
+}
 
 // want returns the target position. taud sells only what it holds, so short and sell are a flat. A buy
 // is no long, because it may close the sender's short.

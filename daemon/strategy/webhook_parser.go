@@ -67,7 +67,7 @@ func parsePushed(body []byte, market string) (core.Proposal, error) {
 
 // decodePushed returns the fields of a body.
 func decodePushed(body []byte) (signal, error) {
-	if bytes.HasPrefix(bytes.TrimLeft(body, "'[ \r\n\t"), []byte("{")) {
+	if bytes.HasPrefix(bytes.TrimLeft(body, "\"'[ \r\n\t"), []byte("{")) {
 		s, err := decodeSignal(body)
 		if err != nil {
 			return nil, fmt.Errorf("invalid JSON, expected a body such as %s (%.200w)", example, err)
