@@ -118,3 +118,13 @@ func TestFlatAboveSellsOnlyAtThatReturn(t *testing.T) {
 		}
 	}
 }
+
+func TestResponseMayHaveExactlyTheLargestSize(t *testing.T) {
+	const long = `{"tick": 7, "want": "long"}`
+	for size, want := range map[int]core.Want{strategy.MaxResponseBytes: core.Long, strategy.MaxResponseBytes + 1: ""} {
+		response := long + strings.Repeat(" ", size-len(long))
+		if got, err := strategy.ParseProposal([]byte(response), 7); got.Want != want {
+			t.Errorf("%d bytes: want %q, got %q and %v", size, want, got.Want, err)
+		}
+	}
+}
