@@ -107,7 +107,7 @@ func TestReleasedResourcesAreReconciled(t *testing.T) {
 			w.must(w.c.Get(w.ctx, policyKey(&before), &policy))
 			holds := func(kind string) bool { return meta.IsStatusConditionTrue(after.Status.Conditions, kind) }
 			got := map[string]any{
-				"position":   string(after.Status.Position.Quantity),
+				"position":   after.Status.Position.Quantity,
 				"ledger":     after.Status.Ledger.Origin,
 				"folder":     set.Spec.Template.Annotations[desired.AnnotationLedger],
 				"image":      set.Spec.Template.Spec.Containers[0].Image,

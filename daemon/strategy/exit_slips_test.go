@@ -131,7 +131,7 @@ func TestExitFromPythonSellsDespiteASlip(t *testing.T) {
 
 func TestNamesOfAMarket(t *testing.T) {
 	for name, want := range map[string]bool{
-		"BTCUSD": true, "KRAKEN:XBTUSD": true, " btc/usd": true, "BTC-USD": true, "XXBTZUSD": true,
+		"BTCUSD": true, "KRAKEN:XBTUSD": true, "btc / usd": true, "BTC-USD": true, "XXBTZUSD": true,
 		"BTCUSDT": false, "BTCUSD.P": false, "BTC/USD:USD": false, "BTCUSD_PERP": false, "PF_XBTUSD": false,
 		"WBTCUSD": false, "USDBTC": false, "BTC": false, "BINANCE:ETHUSD/KRAKEN:BTCUSD": false, "": false,
 	} {

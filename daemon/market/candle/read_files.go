@@ -152,7 +152,7 @@ func (r *reader) pipe(name string, in io.Reader) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	defer os.Remove(f.Name())
+	defer func() { _ = os.Remove(f.Name()) }() // The system cleans up what is left.
 	defer f.Close()
 	size, err := io.Copy(f, io.LimitReader(in, r.budget+1))
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 )
 
@@ -159,7 +160,7 @@ func (t *Transport) current() *http.Transport {
 // RoundTrip implements http.RoundTripper. It does not repeat a request whose certificate was refused.
 func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if last := roots.Load(); last != nil && last.dir != "" && time.Since(last.readAt) >= longestTrust {
-		go rereadRoots() // No order may wait for a disk.
+		task.Go(task.Supervisor(r.Context()), rereadRoots) // No order may wait for a disk.
 	}
 	response, err := t.current().RoundTrip(r)
 	if errors.As(err, new(*tls.CertificateVerificationError)) {

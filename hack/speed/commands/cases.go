@@ -115,6 +115,7 @@ func ledgerCases() []benchCase {
 		alone("ledger verify-proof proof --key ledger/ledger.pub").
 			after("ledger prove ledger 1000 --out proof").named("taud ledger verify-proof"),
 		alone("ledger backup ledger backup").over(unpackingAndHashing),
+		alone("ledger export ledger exported --last 10000"),
 		alone("ledger restore saved restored").after("ledger backup ledger saved").over(unpackingAndHashing),
 		alone("ledger rotate-key ledger"),
 		{name: "taud run (long ledger)", measure: start},
