@@ -10,12 +10,12 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -41,17 +41,17 @@ func supportBundleCommand(p *plugin) *cobra.Command {
 			name := strings.Join(args, "")
 			file := bundleFolder(name) + ".tar.gz"
 			// The previous bundle is kept until the new one is complete.
-			f, err := os.CreateTemp(".", file+".*")
+			f, err := renameio.NewPendingFile(file, renameio.WithTempDir("."))
 			if err != nil {
 				return err
 			}
 			defer interrupt.Remove(f.Name())()
-			defer func() { _ = os.Remove(f.Name()) }() // after the rename it is gone
+			defer func() { _ = f.Cleanup() }() // It does nothing after the replacement.
 			missing, err := p.supportBundle(c.Context(), name, operator, f, time.Now())
-			if err := errors.Join(err, f.Close(), c.Context().Err()); err != nil {
+			if err := errors.Join(err, c.Context().Err()); err != nil {
 				return err
 			}
-			if err := os.Rename(f.Name(), file); err != nil {
+			if err := f.CloseAtomicallyReplace(); err != nil {
 				return err
 			}
 			for _, m := range missing {

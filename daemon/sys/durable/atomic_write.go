@@ -6,23 +6,22 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+
+	"github.com/google/renameio/v2"
 )
 
 // Replace writes a file atomically: it writes a temporary file, syncs it and renames it. Only its
 // owner can read the file. The new name is durable after SyncFolder.
 func Replace(path string, data []byte) error {
-	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".tmp-*")
+	// renameio.WriteFile would keep the permissions of an existing file, which others may be able to read.
+	f, err := renameio.NewPendingFile(path, renameio.WithTempDir(filepath.Dir(path)))
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(data)
-	if err == nil {
-		err = f.Sync()
+	if _, err = f.Write(data); err == nil {
+		err = f.CloseAtomicallyReplace()
 	}
-	if err = errors.Join(err, f.Close()); err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	return os.Rename(f.Name(), path)
+	return errors.Join(err, f.Cleanup())
 }
 
 // SyncFolder fsyncs a directory, which makes its entries durable.
