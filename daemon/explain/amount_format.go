@@ -175,7 +175,7 @@ func OfCapital(part, capital string) string {
 	if err != nil || halves == 0 {
 		return ""
 	}
-	return percent(int64(halves-halves/2)) + " of the capital"
+	return Percent(int64(halves-halves/2)) + " of the capital"
 }
 
 // Change formats the gain or loss part as a percentage of whole, such as "-4.8 %". It is empty if
@@ -184,7 +184,7 @@ func Change(part, whole string) string {
 	p, errPart := fixed.Parse(part)
 	w, errWhole := fixed.Parse(whole)
 	halves, err := fixed.MulDiv(max(p, -p), 2*fixed.BpsScale, w, fixed.Floor)
-	switch size := percent(int64(halves - halves/2)); {
+	switch size := Percent(int64(halves - halves/2)); {
 	case cmp.Or(errPart, errWhole, err) != nil:
 		return ""
 	case halves == 0:

@@ -31,7 +31,7 @@ func (u Units) Burn(b *core.Boot, t *core.Tick, after *core.State) string {
 	case b.Params.BurnShareBps == 0:
 		return Sentences(made, NoBurnShare)
 	}
-	return Sentences(made, "a burn of "+percent(b.Params.BurnShareBps)+" of that profit follows")
+	return Sentences(made, "a burn of "+Percent(b.Params.BurnShareBps)+" of that profit follows")
 }
 
 // whyNoBurn returns why the exit of a winning trade armed no burn.

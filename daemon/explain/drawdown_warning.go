@@ -16,5 +16,5 @@ func DrawdownFirst(u Units, p *core.Params) string {
 		return ""
 	}
 	return fmt.Sprintf("the drawdown limit of %s (risk.maxDrawdownBps) stops the agent at a loss of %s, "+
-		"before the total loss limit of %s", percent(p.Risk.MaxDrawdownBps), u.money(loss), u.money(p.Budget.Total))
+		"before the total loss limit of %s", Percent(p.Risk.MaxDrawdownBps), u.money(loss), u.money(p.Budget.Total))
 }

@@ -295,9 +295,9 @@ func (v *values) lookup(name string) string {
 	case "threshold":
 		return strconv.FormatInt(a.Threshold, 10)
 	case "measured%":
-		return percent(a.Measured)
+		return Percent(a.Measured)
 	case "threshold%":
-		return percent(a.Threshold)
+		return Percent(a.Threshold)
 	}
 	return v.lookupInTick(name)
 }
@@ -327,7 +327,7 @@ func (v *values) lookupInTick(name string) string {
 	case name == "equity":
 		return v.units.money(v.equity)
 	case name == "widest stop":
-		return percent(v.widestStopBps)
+		return Percent(v.widestStopBps)
 	case name == "stop limit":
 		return StopSource(v.stopSource)
 	case name == "size":
@@ -372,7 +372,7 @@ func seconds(ms int64) string {
 	return strconv.FormatInt(ms/1000, 10) + strings.TrimRight(fmt.Sprintf(".%03d", ms%1000), ".0") + " s"
 }
 
-// percent formats basis points that are not negative, such as 960 as "9.6 %".
-func percent(bps int64) string {
+// Percent formats basis points that are not negative, such as 960 as "9.6 %".
+func Percent(bps int64) string {
 	return strconv.FormatInt(bps/100, 10) + strings.TrimRight(fmt.Sprintf(".%02d", bps%100), ".0") + " %"
 }

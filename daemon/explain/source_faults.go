@@ -51,7 +51,7 @@ func (u Units) SourceFaults(l *guard.FreshnessLimits, quotes []guard.Quote, nowM
 		case l.WhyStale(i, q, nowMS) != "":
 			all = append(all, SourceFault{Name: q.Source, Failure: staleSource(l, i, q, nowMS)})
 		case !guard.Move(l.ToleranceBps, fresh.Median, q.Price).OK:
-			limit := "oracle.toleranceBps allows only " + percent(l.ToleranceBps) + " from the median of " +
+			limit := "oracle.toleranceBps allows only " + Percent(l.ToleranceBps) + " from the median of " +
 				u.price(fresh.Median)
 			all = append(all, SourceFault{Name: q.Source, Price: u.price(q.Price), Limit: limit})
 		}

@@ -9,7 +9,7 @@ import (
 )
 
 // deriveWords sets the specs' state after a record whose books were derived, by running the specs on
-// the recorded inputs. A kernel that began anew would consider itself flat, and sell the position.
+// the recorded inputs. A kernel in its initial state would seem flat, and sell the position.
 // before is the state before the record.
 func (r *Replayer) deriveWords(rec *records.Record, before *core.State) error {
 	r.State.Words = core.Words{}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
 )
 
@@ -13,7 +14,8 @@ func burnTerms(p *core.Params) []string {
 	if p.BurnShareBps == 0 {
 		return nil
 	}
-	share := percent(p.BurnShareBps) + " of a trade's profit, if the sale begins at a tick; that can't be undone"
+	share := explain.Percent(p.BurnShareBps) +
+		" of a trade's profit, if the sale begins at a tick; that can't be undone"
 	if p.Strategy.Kind == "" {
 		return []string{share, "a sale between ticks, after a fault or by V35's timeout burns nothing"}
 	}

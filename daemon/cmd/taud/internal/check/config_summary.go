@@ -112,7 +112,7 @@ func approvalTerms(c *config.Config) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("each buy waits up to %s for taud approve, and the price may move %s meanwhile; "+
-		"no sell waits", inWords(1, time.Duration(a.TimeoutMS)*time.Millisecond), percent(a.BandBps))}
+		"no sell waits", inWords(1, time.Duration(a.TimeoutMS)*time.Millisecond), explain.Percent(a.BandBps))}
 }
 
 func tickInterval(c *config.Config) string {
@@ -214,16 +214,13 @@ func fullWorth(ctx context.Context, s *agent.Setup) (worth fixed.Value, known bo
 	return FullWorthAtAnyPrice(p)
 }
 
-// percent formats basis points, such as 50 as "0.5 %".
-func percent(bps int64) string { return fixed.Value(bps*(fixed.Scale/100)).String() + " %" }
-
 // orderSize describes one buy before the loss limits cut it, and its notional if a price is known
 // here.
 func orderSize(ctx context.Context, s *agent.Setup) string {
 	u := UnitsOf(s.Config)
 	text := u.Quantity(s.Config.Params.TradeQty.String())
 	if share := s.Config.Params.TradeShareBps; share > 0 {
-		text = percent(share) + " of equity"
+		text = explain.Percent(share) + " of equity"
 	}
 	if k, ok := s.Config.Venue.Live.(*config.ExchangeVenue); ok {
 		text += " on " + k.Pair
@@ -259,7 +256,8 @@ func roundTrip(c *config.Config, full fixed.Value, known bool) []string {
 		return []string{"has no known cost: " + err.Error()}
 	}
 	text := fmt.Sprintf("a buy and its sale cost up to %s: fees of %s and %s, and slippage of up to %s each",
-		percent((rise+50)/100), percent(costs.FeeBpsBuy), percent(costs.FeeBpsSell), percent(costs.SlippageBps))
+		explain.Percent((rise+50)/100), explain.Percent(costs.FeeBpsBuy),
+		explain.Percent(costs.FeeBpsSell), explain.Percent(costs.SlippageBps))
 	if costs.Gas > 0 {
 		text += fmt.Sprintf("; and gas of %s an order", UnitsOf(c).Money(costs.Gas.String()))
 	}

@@ -61,7 +61,7 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 	if limit := c.Params.Costs.SlippageBps; c.Venue.Live != nil && !c.Params.Pool && limit < leastSlippageBps {
 		all = append(all, fmt.Sprintf("spec.economics.slippageBpsLimit: with %d, a buy fails whenever the exchange "+
 			"asks over %s more than the price sources, which is common; set it to 50, and if a RiskPolicy "+
-			"limits this setting, raise the policy first", limit, percent(limit)))
+			"limits this setting, raise the policy first", limit, explain.Percent(limit)))
 	}
 	field := "tradeQuantity"
 	tiny := c.Params.TradeQty < leastQuantity
@@ -93,7 +93,7 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 	if err == nil && c.Strategy.Kind() == "" && 100*c.Params.Signal.TargetBps < rise {
 		all = append(all, fmt.Sprintf("spec.strategy.signal.targetBps: "+
 			"a target of %s does not cover a round trip, which costs up to %s, so it takes no profit there",
-			percent(c.Params.Signal.TargetBps), percent((rise+99)/100)))
+			explain.Percent(c.Params.Signal.TargetBps), explain.Percent((rise+99)/100)))
 	}
 	return all
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
@@ -54,7 +55,7 @@ func LargestBuy(c *config.Config, full fixed.Value, known bool) []string {
 	if stop := p.SizingStopBps(); stop > 0 {
 		return []string{size, fmt.Sprintf(
 			"the worst case is a fall of %s to the stop and a sale %s below that, with both fees%s",
-			percent(stop), percent(p.EmergencySlippageBps), gas)}
+			explain.Percent(stop), explain.Percent(p.EmergencySlippageBps), gas)}
 	}
 	lines := []string{size, "the worst case is the whole position" + gas +
 		", because no stop protects it from the start"}
@@ -93,7 +94,7 @@ func drawdownLimit(c *config.Config) string {
 	loss, _ := c.Params.Capital.MulBps(bps, fixed.Floor) // a fraction cannot overflow
 	return fmt.Sprintf("if equity falls %s from its peak (at first, a loss of %s), "+
 		"the agent sells, and buys nothing until you resume it",
-		percent(bps), UnitsOf(c).Money(loss.String()))
+		explain.Percent(bps), UnitsOf(c).Money(loss.String()))
 }
 
 // CutWorth returns as much of a buy's notional as the loss limits allow while nothing is lost. Apart

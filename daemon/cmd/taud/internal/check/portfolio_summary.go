@@ -113,7 +113,7 @@ func whenLimitsHold(c *config.Config) string {
 	case c.Params.SizingStopBps() == 0:
 		return "they hold however far and fast the price falls"
 	}
-	return "they hold if the position is sold within " + percent(c.Params.EmergencySlippageBps) +
+	return "they hold if the position is sold within " + explain.Percent(c.Params.EmergencySlippageBps) +
 		" of its stop price (emergencySlippageBps)"
 }
 
@@ -245,7 +245,7 @@ func amountsTable(ctx context.Context, setups []*agent.Setup) (_ string, total S
 		}
 		stop := "none"
 		if bps := p.SizingStopBps(); bps > 0 {
-			stop = percent(bps)
+			stop = explain.Percent(bps)
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", s.Config.Resource.Name, s.Config.Venue.Symbol(), own.cells(u), stop)
 	}

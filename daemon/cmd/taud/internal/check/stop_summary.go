@@ -27,7 +27,7 @@ func stops(c *config.Config) string {
 		trailing = "below the highest daily close since the entry"
 	}
 	if r.TrailingStartBps > 0 {
-		trailing += ", once that is " + percent(r.TrailingStartBps) + " above the entry price"
+		trailing += ", once that is " + explain.Percent(r.TrailingStartBps) + " above the entry price"
 	}
 	for _, stop := range []struct {
 		bps  int64
@@ -37,12 +37,12 @@ func stops(c *config.Config) string {
 		{r.Stops.ProfitBps, "above the entry price"},
 	} {
 		if stop.bps > 0 {
-			all = append(all, percent(stop.bps)+" "+stop.from)
+			all = append(all, explain.Percent(stop.bps)+" "+stop.from)
 		}
 	}
 	for _, row := range r.ProfitByAge {
 		age := inWords(uint64(row.Ticks), interval)
-		all = append(all, percent(int64(row.Bps))+" above the entry price after "+age)
+		all = append(all, explain.Percent(int64(row.Bps))+" above the entry price after "+age)
 	}
 	if all == nil {
 		return "none"
@@ -88,7 +88,8 @@ func exchangeStop(c *config.Config) string {
 func stopOrder(c *config.Config) string {
 	p := &c.Params
 	order := fmt.Sprintf("a stop-limit order that triggers at the stop price, and sells at most %s below it; "+
-		"if the price jumps past that while taud is down, the position stays unsold", percent(p.EmergencySlippageBps))
+		"if the price jumps past that while taud is down, the position stays unsold",
+		explain.Percent(p.EmergencySlippageBps))
 	const band = "Binance usually accepts none more than 20 % below the price"
 	onBinance := c.Resource.Spec.Venue.Binance != nil
 	switch stopBps := p.SizingStopBps(); {
@@ -145,7 +146,7 @@ func partialExitLimit(c *config.Config) string {
 	case headroom(p.Risk.Stops.TrailingBps) > 0 && p.Risk.TrailingStartBps <= rise:
 		return ""
 	}
-	return "not possible after a rise of about " + percent(rise/100*100) + because +
+	return "not possible after a rise of about " + explain.Percent(rise/100*100) + because +
 		"; a trailing stop, or a higher stop from your strategy, avoids that"
 }
 

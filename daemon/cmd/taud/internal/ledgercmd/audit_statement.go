@@ -6,7 +6,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -100,7 +99,7 @@ func printPeriod(row func(label, format string, args ...any), t *audit.TermsPeri
 }
 
 func describeSources(t *audit.Terms) string {
-	limits := fmt.Sprintf("; a quorum of %d within %s, at most %s old", t.Quorum, percent(t.ToleranceBps),
+	limits := fmt.Sprintf("; a quorum of %d within %s, at most %s old", t.Quorum, explain.Percent(t.ToleranceBps),
 		time.Duration(t.MaxPriceAgeMS)*time.Millisecond)
 	if len(t.Sources) == 0 {
 		return "unknown price sources, because releases before 0.7.0 did not record their names" + limits
@@ -138,16 +137,17 @@ func describeTerms(t *audit.Terms) []string {
 	u := explain.UnitsOf(t.Market)
 	size := u.Quantity(t.TradeQty)
 	if t.TradeShareBps > 0 {
-		size = percent(t.TradeShareBps) + " of the cash"
+		size = explain.Percent(t.TradeShareBps) + " of the cash"
 	}
 	limits := "no loss limits"
 	if t.PerDay != "" {
 		limits = fmt.Sprintf("loss limits of %s a day and %s in total", u.Money(t.PerDay), u.Money(t.Total))
 	}
 	if t.DrawdownBps > 0 {
-		limits += ", drawdown limit " + percent(t.DrawdownBps)
+		limits += ", drawdown limit " + explain.Percent(t.DrawdownBps)
 	}
-	slippage := fmt.Sprintf("slippage %s, or %s in a forced sale", percent(t.SlippageBps), percent(t.EmergencyBps))
+	slippage := fmt.Sprintf("slippage %s, or %s in a forced sale",
+		explain.Percent(t.SlippageBps), explain.Percent(t.EmergencyBps))
 	return []string{
 		"capital " + u.Money(t.Capital) + ", buys of up to " + size,
 		limits,
@@ -170,12 +170,12 @@ func describeRules(t *audit.Terms) string {
 func describeStops(t *audit.Terms) string {
 	text := "no stop-loss"
 	if t.StopLossBps > 0 {
-		text = "stop-loss " + percent(t.StopLossBps)
+		text = "stop-loss " + explain.Percent(t.StopLossBps)
 	}
 	if t.TrailingBps > 0 {
-		text += ", trailing stop " + percent(t.TrailingBps)
+		text += ", trailing stop " + explain.Percent(t.TrailingBps)
 		if t.TrailingStartBps > 0 {
-			text += " from a gain of " + percent(t.TrailingStartBps)
+			text += " from a gain of " + explain.Percent(t.TrailingStartBps)
 		}
 	}
 	if t.ExchangeStop {
@@ -331,5 +331,3 @@ func record(at audit.Moment) string { return fmt.Sprintf("record %d of %s", at.S
 func length(ms int64) string { return wholeSeconds(time.Duration(ms) * time.Millisecond).String() }
 
 func minute(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04 UTC") }
-
-func percent(bps int64) string { return strconv.FormatFloat(float64(bps)/100, 'f', -1, 64) + " %" }
