@@ -11,8 +11,7 @@ import (
 	"regexp"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"github.com/taudaemon/taudaemon/daemon/sys/usertext"
 )
 
 // This file reads the fields of a signal from JSON, from a form, and from JSON that is broken. It drops
@@ -46,10 +45,7 @@ func (s signal) add(key string, value any) {
 func plainWord(text string) string { return strings.ToLower(strings.TrimSpace(text)) }
 
 // plainText returns a body as UTF-8, without a byte order mark and without the spaces around it.
-func plainText(body []byte) []byte {
-	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), body) // Invalid input is replaced.
-	return bytes.TrimSpace(text)
-}
+func plainText(body []byte) []byte { return bytes.TrimSpace(usertext.Decode(body)) }
 
 // decodeSignal decodes a JSON object.
 func decodeSignal(text []byte) (signal, error) {
