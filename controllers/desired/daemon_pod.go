@@ -67,6 +67,9 @@ func buildTemplate(
 		WithContainers(container(td, settings, secrets, image).WithEnv(machineEnv(td, kernelOf(a.ConfigMap.Data))...)).
 		WithVolumes(volumes(td, settings, secrets, configMap)...)
 	mountRole(spec, td, settings)
+	if err := mountWholeSecret(spec, &td.Spec); err != nil {
+		return nil, err
+	}
 	if err := schedule(spec, td, settings); err != nil {
 		return nil, err
 	}

@@ -17,6 +17,12 @@ const secretsDir = "/secrets"
 // SecretsVolume is the pod's volume with all Secrets.
 const SecretsVolume = "secrets"
 
+// The venue's Secret is mounted a second time, with all its entries: see mountWholeSecret.
+const (
+	wholeSecretVolume = "whole-venue-secret"
+	wholeSecretDir    = "/whole-venue-secret"
+)
+
 // secretKeys maps a Secret's name and a key to whether the pod requires that key. Each use of a
 // Secret also requires an opt-in key, such as allowed-hosts. The kubelet mounts nothing if one is
 // missing, so an editor cannot bring another program's Secret into the pod.
@@ -150,7 +156,7 @@ func venueSecrets(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 // kubelet propagates edits of a Secret to the running pod.
 //
 // Some keys are optional: the other limits set by the Secret's owner, which package credential
-// reads, their usual misspellings, which block buys, and the password of a keystore.
+// reads, and the password of a keystore.
 func (s secretKeys) volume() *applycore.VolumeApplyConfiguration {
 	files := applycore.ProjectedVolumeSource().WithDefaultMode(0o440)
 	for _, name := range slices.Sorted(maps.Keys(s)) {
@@ -158,9 +164,6 @@ func (s secretKeys) volume() *applycore.VolumeApplyConfiguration {
 		var optional []string
 		if !slices.Equal(keys, archiveKeys) { // no limit applies to an archive
 			optional = credential.Limits()
-		}
-		if s[name][credential.APIKey] || s[name][credential.Key] {
-			optional = append(optional, credential.MisspeltLimits()...)
 		}
 		if s[name][credential.Key] {
 			optional = append(optional, credential.Password)
@@ -180,6 +183,30 @@ func (s secretKeys) volume() *applycore.VolumeApplyConfiguration {
 		files.WithSources(projection(name, true, optional))
 	}
 	return applycore.Volume().WithName(SecretsVolume).WithProjected(files)
+}
+
+// mountWholeSecret shows the daemon every entry of a Live venue's Secret, so that a limit under a wrong
+// name blocks buys instead of being ignored. Kubernetes cannot list a Secret's entries without their
+// values, nor put a whole Secret into a subfolder of a volume.
+//
+// The volume requires the same keys as SecretsVolume, so it never shows a Secret that lacks the opt-in.
+func mountWholeSecret(pod *applycore.PodSpecApplyConfiguration, s *v1alpha1.TauDaemonSpec) error {
+	secrets, err := venueSecrets(s)
+	for name, keys := range secrets { // A venue has one Secret.
+		required := applycore.SecretProjection().WithName(name)
+		for _, key := range slices.Sorted(maps.Keys(keys)) {
+			required.WithItems(applycore.KeyToPath().WithKey(key).WithPath(key))
+		}
+		pod.WithVolumes(applycore.Volume().WithName(wholeSecretVolume).WithProjected(
+			applycore.ProjectedVolumeSource().WithDefaultMode(0o440).WithSources(
+				applycore.VolumeProjection().WithSecret(required),
+				projection(name, true, nil))))
+		pod.Containers[0].
+			WithVolumeMounts(applycore.VolumeMount().WithName(wholeSecretVolume).WithMountPath(wholeSecretDir).
+				WithReadOnly(true)).
+			WithEnv(applycore.EnvVar().WithName(credential.EnvWholeSecret).WithValue(wholeSecretDir))
+	}
+	return err
 }
 
 func projection(secret string, optional bool, keys []string) *applycore.VolumeProjectionApplyConfiguration {

@@ -43,7 +43,8 @@ func TestTrialPodHasTheSecretsButNoLedgerAndNoToken(t *testing.T) {
 	for _, m := range c.VolumeMounts {
 		mounts = append(mounts, m.Name)
 	}
-	want := [][]string{{"config", "secrets"}, {"config", "secrets"}, {"trial", "/dev/termination-log", "--skip-prices"}}
+	kept := []string{"config", "secrets", "whole-venue-secret"}
+	want := [][]string{kept, kept, {"trial", "/dev/termination-log", "--skip-prices"}}
 	if diff := cmp.Diff(want, [][]string{volumes, mounts, c.Args}); diff != "" {
 		t.Errorf("volumes, mounts and arguments (-want +got):\n%s", diff)
 	}

@@ -96,6 +96,9 @@ func TestLiveAgentHasItsCredentialsAndAPaperAgentNone(t *testing.T) {
 			if found := secretFiles(t, paper); found != "" {
 				t.Errorf("Paper: expected no Secret, found %q", found)
 			}
+			if needs := paper.Template.Needs; needs != "" {
+				t.Errorf("Paper: expected no volume with a Secret, found %q", needs)
+			}
 			if c := configOf(t, paper); c.Mode != config.ModePaper || c.Venue.Live != nil {
 				t.Errorf("Paper: expected the simulated venue alone, found %+v", c.Venue)
 			}
@@ -109,7 +112,7 @@ func secretFiles(t *testing.T, agent *desired.Agent) string {
 	t.Helper()
 	var all []string
 	for _, v := range agent.Template.Apply.Spec.Volumes {
-		if v.Projected == nil {
+		if *v.Name != desired.SecretsVolume {
 			continue
 		}
 		for _, source := range v.Projected.Sources {

@@ -222,7 +222,7 @@ func secretsNeeded(pod *corev1.Pod) string {
 	}
 	var names, commands []string
 	for _, v := range pod.Spec.Volumes {
-		if v.Projected == nil {
+		if v.Name != desired.SecretsVolume || v.Projected == nil {
 			continue
 		}
 		for _, source := range v.Projected.Sources {

@@ -3,7 +3,7 @@ metadata:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 250a09a0ebb06f3710f7515b76ae71260b4db9bceab6696e3da4d28b0dd78c67
-    taudaemon.io/template-digest: 1d8da1a9f1dcccdd0bba53728d5e016baa4e36f850980c69b7dacb5a9bd7cdf4
+    taudaemon.io/template-digest: c8b1052a33510958399cde36c91dfdf7611acda2c91f94e43f968bb3400141d0
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -60,6 +60,8 @@ spec:
       value: :8080
     - name: TAUD_STRATEGY_ADDRESS
       value: eth-usd-strategy.trading.svc:8082
+    - name: TAUD_WHOLE_VENUE_SECRET
+      value: /whole-venue-secret
     image: registry.test/taud:1
     livenessProbe:
       failureThreshold: 6
@@ -113,6 +115,9 @@ spec:
       readOnly: true
     - mountPath: /secrets
       name: secrets
+      readOnly: true
+    - mountPath: /whole-venue-secret
+      name: whole-venue-secret
       readOnly: true
   enableServiceLinks: false
   securityContext:
@@ -188,35 +193,21 @@ spec:
             path: kraken/max-daily-buys
           - key: token-decimals
             path: kraken/token-decimals
-          - key: allowed-markets.txt
-            path: kraken/allowed-markets.txt
-          - key: allowed_markets
-            path: kraken/allowed_markets
-          - key: ALLOWED_MARKETS
-            path: kraken/ALLOWED_MARKETS
-          - key: allowedMarkets
-            path: kraken/allowedMarkets
-          - key: allowed-market
-            path: kraken/allowed-market
-          - key: max-order.txt
-            path: kraken/max-order.txt
-          - key: max_order
-            path: kraken/max_order
-          - key: MAX_ORDER
-            path: kraken/MAX_ORDER
-          - key: maxOrder
-            path: kraken/maxOrder
-          - key: max-orders
-            path: kraken/max-orders
-          - key: max-daily-buys.txt
-            path: kraken/max-daily-buys.txt
-          - key: max_daily_buys
-            path: kraken/max_daily_buys
-          - key: MAX_DAILY_BUYS
-            path: kraken/MAX_DAILY_BUYS
-          - key: maxDailyBuys
-            path: kraken/maxDailyBuys
-          - key: max-daily-buy
-            path: kraken/max-daily-buy
+          name: kraken
+          optional: true
+  - name: whole-venue-secret
+    projected:
+      defaultMode: 288
+      sources:
+      - secret:
+          items:
+          - key: allowed-hosts
+            path: allowed-hosts
+          - key: api-key
+            path: api-key
+          - key: private-key
+            path: private-key
+          name: kraken
+      - secret:
           name: kraken
           optional: true

@@ -3,7 +3,7 @@ metadata:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 250a09a0ebb06f3710f7515b76ae71260b4db9bceab6696e3da4d28b0dd78c67
-    taudaemon.io/template-digest: 15364959f73f7f84627b7c1463ef4f0e3aab3d612e769a1a6b5e373f6360df8d
+    taudaemon.io/template-digest: a015b58d7267a9bd6d62e4ff9ea5ff2ab84ebf42a154a54d37dc7f294534751d
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -60,6 +60,8 @@ spec:
       value: :8080
     - name: TAUD_STRATEGY_ADDRESS
       value: eth-usdc-strategy.trading.svc:8082
+    - name: TAUD_WHOLE_VENUE_SECRET
+      value: /whole-venue-secret
     image: registry.test/taud:1
     livenessProbe:
       failureThreshold: 6
@@ -113,6 +115,9 @@ spec:
       readOnly: true
     - mountPath: /secrets
       name: secrets
+      readOnly: true
+    - mountPath: /whole-venue-secret
+      name: whole-venue-secret
       readOnly: true
   enableServiceLinks: false
   securityContext:
@@ -188,37 +193,25 @@ spec:
             path: wallet/max-daily-buys
           - key: token-decimals
             path: wallet/token-decimals
-          - key: allowed-markets.txt
-            path: wallet/allowed-markets.txt
-          - key: allowed_markets
-            path: wallet/allowed_markets
-          - key: ALLOWED_MARKETS
-            path: wallet/ALLOWED_MARKETS
-          - key: allowedMarkets
-            path: wallet/allowedMarkets
-          - key: allowed-market
-            path: wallet/allowed-market
-          - key: max-order.txt
-            path: wallet/max-order.txt
-          - key: max_order
-            path: wallet/max_order
-          - key: MAX_ORDER
-            path: wallet/MAX_ORDER
-          - key: maxOrder
-            path: wallet/maxOrder
-          - key: max-orders
-            path: wallet/max-orders
-          - key: max-daily-buys.txt
-            path: wallet/max-daily-buys.txt
-          - key: max_daily_buys
-            path: wallet/max_daily_buys
-          - key: MAX_DAILY_BUYS
-            path: wallet/MAX_DAILY_BUYS
-          - key: maxDailyBuys
-            path: wallet/maxDailyBuys
-          - key: max-daily-buy
-            path: wallet/max-daily-buy
           - key: password
             path: wallet/password
+          name: wallet
+          optional: true
+  - name: whole-venue-secret
+    projected:
+      defaultMode: 288
+      sources:
+      - secret:
+          items:
+          - key: allowed-chain
+            path: allowed-chain
+          - key: allowed-hosts
+            path: allowed-hosts
+          - key: infura
+            path: infura
+          - key: key
+            path: key
+          name: wallet
+      - secret:
           name: wallet
           optional: true

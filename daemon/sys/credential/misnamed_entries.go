@@ -16,6 +16,11 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
 )
 
+// EnvWholeSecret is the variable in which the operator names a folder with every entry of the venue's
+// Secret. A pod's usual folder has only the entries that the pod asks for by name, so a misnamed limit
+// could not be found there.
+const EnvWholeSecret = "TAUD_WHOLE_VENUE_SECRET"
+
 // reserved are all names with a meaning in a Secret.
 var reserved = slices.Concat(Limits(), ArchiveKeys,
 	[]string{Token, APIKey, PrivateKey, Key, Password, AllowedInbox, NotifyURL, HeartbeatURL})
@@ -38,9 +43,24 @@ func meantBy(entry string) string {
 		spelling.Closest(punctuation.Replace(stem), reserved))
 }
 
-// entries returns the sorted names in the credential's Secret. A missing folder has none.
-func (f File) entries() ([]string, error) {
-	dir := filepath.Dir(string(f))
+// entries returns the sorted names in the credential's Secret.
+func (f File) entries() ([]string, error) { return entriesOf(filepath.Dir(string(f))) }
+
+// venueEntries returns the names in the venue's Secret, including those that a pod does not ask for.
+func (f File) venueEntries() ([]string, error) {
+	names, err := f.entries()
+	whole := os.Getenv(EnvWholeSecret)
+	if err != nil || whole == "" {
+		return names, err
+	}
+	all, err := entriesOf(whole)
+	// The kubelet updates the two folders one after the other. A correct name counts once it can be read.
+	others := slices.DeleteFunc(all, func(name string) bool { return slices.Contains(reserved, name) })
+	return append(names, others...), err
+}
+
+// entriesOf returns the sorted names in a Secret's folder. A missing folder has none.
+func entriesOf(dir string) ([]string, error) {
 	if keys, ok := providedKeys(dir); ok {
 		return slices.Sorted(maps.Keys(keys)), nil
 	}
@@ -59,7 +79,7 @@ func (f File) entries() ([]string, error) {
 // missing limit may mean no limit, so max-order.txt must not pass for an unrelated entry. That holds
 // next to max-order too, because an editor may have saved the newer amount under the other name.
 func (f File) checkLimitNames() error {
-	entries, err := f.entries()
+	entries, err := f.venueEntries()
 	if err != nil {
 		return fmt.Errorf("expected a folder in which the key's limits can be listed: %w", err)
 	}
@@ -88,14 +108,4 @@ func (f File) Misnamed() string {
 		}
 	}
 	return ""
-}
-
-// MisspeltLimits returns the usual wrong names of the limits on buys. A pod gets only the entries
-// of a Secret that it asks for by name, so it must ask for these to notice them.
-func MisspeltLimits() []string {
-	return []string{
-		"allowed-markets.txt", "allowed_markets", "ALLOWED_MARKETS", "allowedMarkets", "allowed-market",
-		"max-order.txt", "max_order", "MAX_ORDER", "maxOrder", "max-orders",
-		"max-daily-buys.txt", "max_daily_buys", "MAX_DAILY_BUYS", "maxDailyBuys", "max-daily-buy",
-	}
 }

@@ -28,9 +28,8 @@ func TestMisnamedLimitBlocksBuysButNotTheKey(t *testing.T) {
 		"Max-Order": "max-order", "max order": "max-order", "max-ordr.txt": "max-order", "max.order": "max-order",
 		"max-order ": "max-order", "max-order.bak": "max-order", "max-daily": "max-daily-buys",
 		"allowed-markets.rtf": "allowed-markets", "allowed_hosts": "allowed-hosts",
-	}
-	for _, name := range credential.MisspeltLimits() {
-		meant[name] = ""
+		"max-order.txt": "max-order", "MAX_ORDER": "max-order", "maxOrder": "max-order", "max-orders": "max-order",
+		"max_daily_buys": "max-daily-buys", "maxDailyBuys": "max-daily-buys", "allowed-market": "allowed-markets",
 	}
 	for name, limit := range meant {
 		for _, d := range onDiskAndPiped(t, map[string]string{credential.APIKey: "KEY", name: "0 USD"}) {
@@ -87,5 +86,21 @@ func TestMisnamedOptionalEntryOfAnArchiveIsRefused(t *testing.T) {
 	_, err := mounted(t, map[string]string{"session_token": "T"}).ArchiveKey(credential.SessionToken)
 	if want := "session_token: expected the name session-token"; !strings.Contains(fmt.Sprint(err), want) {
 		t.Errorf("want %q, got %v", want, err)
+	}
+}
+
+func TestPodFindsAMisnamedLimitInTheWholeSecret(t *testing.T) {
+	for name, want := range map[string]string{
+		"Max-Order":     "Max-Order: expected the name max-order",
+		"max_order.txt": "max_order.txt: expected the name max-order",
+		"max-order":     "<nil>", // The kubelet has yet to update the other folder.
+		"rotated-at":    "<nil>",
+	} {
+		whole := onDiskAndPiped(t, map[string]string{credential.APIKey: "KEY", name: "0 USD"})[0]
+		t.Setenv(credential.EnvWholeSecret, string(whole))
+		asked := onDiskAndPiped(t, map[string]string{credential.APIKey: "KEY"})[0]
+		if err := allowFifty(asked); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: want %q, got %v", name, want, err)
+		}
 	}
 }
