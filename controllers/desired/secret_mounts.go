@@ -190,6 +190,8 @@ func (s secretKeys) volume() *applycore.VolumeApplyConfiguration {
 // values, nor put a whole Secret into a subfolder of a volume.
 //
 // The volume requires the same keys as SecretsVolume, so it never shows a Secret that lacks the opt-in.
+// The source without items comes first. After another source, the API server would attribute that
+// source's paths to it, and warn of overlapping paths.
 func mountWholeSecret(pod *applycore.PodSpecApplyConfiguration, s *v1alpha1.TauDaemonSpec) error {
 	secrets, err := venueSecrets(s)
 	for name, keys := range secrets { // A venue has one Secret.
@@ -199,8 +201,8 @@ func mountWholeSecret(pod *applycore.PodSpecApplyConfiguration, s *v1alpha1.TauD
 		}
 		pod.WithVolumes(applycore.Volume().WithName(wholeSecretVolume).WithProjected(
 			applycore.ProjectedVolumeSource().WithDefaultMode(0o440).WithSources(
-				applycore.VolumeProjection().WithSecret(required),
-				projection(name, true, nil))))
+				projection(name, true, nil),
+				applycore.VolumeProjection().WithSecret(required))))
 		pod.Containers[0].
 			WithVolumeMounts(applycore.VolumeMount().WithName(wholeSecretVolume).WithMountPath(wholeSecretDir).
 				WithReadOnly(true)).

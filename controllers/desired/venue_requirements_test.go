@@ -335,3 +335,18 @@ func TestDaemonMayReadOnlyItsLeaseAndTheRiskPolicy(t *testing.T) {
 		t.Errorf("want rights to %s, got %s", want, got)
 	}
 }
+
+// TestWholeSecretIsItsVolumesFirstSource: the API server warns of overlapping paths if a source without
+// items follows one with items.
+func TestWholeSecretIsItsVolumesFirstSource(t *testing.T) {
+	for _, v := range render(t, fromSample(t, onKraken)).Template.Apply.Spec.Volumes {
+		if v.Projected == nil {
+			continue
+		}
+		for i, source := range v.Projected.Sources {
+			if i > 0 && source.Secret != nil && len(source.Secret.Items) == 0 {
+				t.Errorf("volume %s: expected the source without items first, found it at index %d", *v.Name, i)
+			}
+		}
+	}
+}

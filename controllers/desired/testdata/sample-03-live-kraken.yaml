@@ -3,7 +3,7 @@ metadata:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 250a09a0ebb06f3710f7515b76ae71260b4db9bceab6696e3da4d28b0dd78c67
-    taudaemon.io/template-digest: c8b1052a33510958399cde36c91dfdf7611acda2c91f94e43f968bb3400141d0
+    taudaemon.io/template-digest: 9e93deb49a47ebd0d84f2df69cc1abb28475e7bcf711261ef42788e945a6d888
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -200,6 +200,9 @@ spec:
       defaultMode: 288
       sources:
       - secret:
+          name: kraken
+          optional: true
+      - secret:
           items:
           - key: allowed-hosts
             path: allowed-hosts
@@ -208,6 +211,3 @@ spec:
           - key: private-key
             path: private-key
           name: kraken
-      - secret:
-          name: kraken
-          optional: true

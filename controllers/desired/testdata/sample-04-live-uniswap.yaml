@@ -3,7 +3,7 @@ metadata:
     kubectl.kubernetes.io/default-container: taud
     taudaemon.io/ledger: live-ETH-USD
     taudaemon.io/strategy-digest: 250a09a0ebb06f3710f7515b76ae71260b4db9bceab6696e3da4d28b0dd78c67
-    taudaemon.io/template-digest: a015b58d7267a9bd6d62e4ff9ea5ff2ab84ebf42a154a54d37dc7f294534751d
+    taudaemon.io/template-digest: 8a8c2bd856479ac0b82592d62fb232ddd5eb1ddce8becdb67041c2e5e593610a
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -202,6 +202,9 @@ spec:
       defaultMode: 288
       sources:
       - secret:
+          name: wallet
+          optional: true
+      - secret:
           items:
           - key: allowed-chain
             path: allowed-chain
@@ -212,6 +215,3 @@ spec:
           - key: key
             path: key
           name: wallet
-      - secret:
-          name: wallet
-          optional: true
