@@ -11,7 +11,8 @@ import (
 )
 
 // strayDocument returns the problem of a document that is neither an agent nor a policy, or nil if it is
-// empty or another program's resource. A --- in the middle of an agent cuts off the settings below it.
+// empty or another program's resource, which has an apiVersion. A --- in the middle of an agent cuts off the
+// settings below it.
 func strayDocument(n *yamlv3.Node) *agentspec.Error {
 	name := member(n, "kind").Value
 	switch {
@@ -27,6 +28,13 @@ func strayDocument(n *yamlv3.Node) *agentspec.Error {
 			Line:    member(n, "kind").Line,
 			Path:    "kind",
 			Message: "must be " + kind + " or " + policyKind + got(name),
+		}
+	case member(n, "apiVersion").Value == "":
+		return &agentspec.Error{
+			Line: member(n, "kind").Line,
+			Path: "kind",
+			Message: "must be " + kind + " or " + policyKind + got(name) +
+				"; if this is another program's resource, add its apiVersion",
 		}
 	}
 	return nil

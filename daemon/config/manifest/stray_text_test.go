@@ -15,6 +15,8 @@ func TestNoPartOfAFileIsDroppedInSilence(t *testing.T) {
 		{"a.yaml", shortest + "---\n  - a\n", "a.yaml:7: this YAML document has no kind"},
 		{"a.yaml", shortest + "---\napiVersion: taudaemon.io/v1alpha1\nkind: Policy\n", "a.yaml:8: kind: must be"},
 		{"a.yaml", shortest + "---\napiVersion: taudaemon.io/v1\nkind: Policy\n", "a.yaml:8: kind: must be"},
+		{"a.yaml", shortest + "---\nkind: TauDeamon\n", "a.yaml:7: kind: must be TauDaemon"},
+		{"a.yaml", shortest + "---\nkind: Limits\n" + risk, "a.yaml:7: kind: must be TauDaemon or RiskPolicy"},
 		{"a.yaml", "---\n" + shortest + "---\n# nothing\n---\n", ""},
 		{"a.yaml", shortest + "---\napiVersion: v1\nkind: Secret\n", ""},
 		{"a.yaml", shortest + "\u00a0\u00a0" + risk, "a.yaml:6: " + noBreak + " at character 1"},
