@@ -19,6 +19,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
@@ -142,12 +143,14 @@ func (s *Server) NoteSignal(refusal string) {
 	}
 }
 
-// takeRefusal returns the detail of SignalRefused for one report, or "".
-func (s *Server) takeRefusal() string {
-	if refusal := cmp.Or(s.unreportedRefusal.Swap(nil), s.refusedSignal.Load()); refusal != nil {
-		return *refusal
+// takeRefusal returns the check of SignalRefused for one report.
+func (s *Server) takeRefusal() check {
+	unreported := s.unreportedRefusal.Swap(nil)
+	c := check{code: fault.SignalRefused, recurred: unreported != nil}
+	if refusal := cmp.Or(unreported, s.refusedSignal.Load()); refusal != nil {
+		c.detail = *refusal
 	}
-	return ""
+	return c
 }
 
 // NotListening returns why the server or the inbox can't listen, or "".

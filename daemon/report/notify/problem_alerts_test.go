@@ -1,10 +1,12 @@
 package notify
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
@@ -75,6 +77,32 @@ func TestNoFaultGetsAnAllClearOrHidesWhileItLasts(t *testing.T) {
 		}
 		if diff := cmp.Diff(c.want, got); diff != "" {
 			t.Errorf("%s: %s", name, diff)
+		}
+	}
+}
+
+func TestFurtherRefusedSignalIsAnnouncedAtMostTwiceAnHour(t *testing.T) {
+	// All times are minutes.
+	for name, c := range map[string]struct{ refused, want []int }{
+		"one signal":     {[]int{0}, []int{0}},
+		"a later signal": {[]int{0, 100}, []int{0, 100}},
+		"a burst":        {[]int{0, 1, 2, 29, 31}, []int{0, 30, 60}},
+	} {
+		r := newRecorder(t)
+		report := v1alpha1.Report{Problems: []v1alpha1.Problem{{Code: "SignalRefused"}}}
+		var got []int
+		for minute := range 200 {
+			now := time.Unix(int64(60*minute), 0)
+			if slices.Contains(c.refused, minute) {
+				report.Problems[0].Since = metav1.NewTime(now)
+			}
+			r.announceProblems(&report, now)
+			for range r.take() {
+				got = append(got, minute)
+			}
+		}
+		if diff := cmp.Diff(c.want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
 }
