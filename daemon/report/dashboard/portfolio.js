@@ -37,14 +37,14 @@
     if (box.hidden) return;
     if (plot) return plot.setData(data);
     const color = name => () => getComputedStyle(box).getPropertyValue("--" + name);
-    const axis = { stroke: color("soft"), font: "11.5px system-ui, sans-serif", ticks: { show: false }, grid: { stroke: color("grid"), width: 1 } };
+    const axis = { stroke: color("soft"), font: axisFont, ticks: { show: false }, grid: { stroke: color("grid"), width: 1 } };
     const iso = seconds => new Date(wallClock(seconds * 1e3)).toISOString().replace("T", " ");
     const times = (u, splits, i, space, step) => splits.map(s => iso(s).slice(...step >= 86400 ? [0, 10] : [5, 16]));
     const number = v => v?.toLocaleString("en", { maximumFractionDigits: v < 10 ? 6 : 2 }) ?? "";
     plot = new uPlot({
       ...size(), padding: [12, 32, 0, 0], cursor: { y: false, drag: { x: false } },
       scales: { x: { range: timeRange }, y: { range: (u, low, high) => uPlot.rangeNum(low - low / 1e3, high + high / 1e3, .1, true) } },
-      axes: [{ ...axis, size: 28, space: 90, values: times }, { ...axis, size: 72, values: (u, splits) => splits.map(number) }],
+      axes: [{ ...axis, size: 28, space: 90, values: times }, { ...axis, size: (u, texts) => Math.max(48, axisWidth(texts)), values: (u, splits) => splits.map(number) }],
       series: [{ label: `Time (${localZone})`, value: (u, s) => iso(s ?? u.data?.[0].at(-1) ?? 0).slice(0, 19) },
         { label: "Equity", stroke: color("equity"), width: 2, points: { show: u => u.data[0].at(-1) - u.data[0][0] < 60 }, value: (u, v) => money(v ?? u.data?.[1].at(-1), units) }],
     }, data, box);
