@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/records"
+	"github.com/taudaemon/taudaemon/daemon/sys/overwrite"
 )
 
 func reportCommand() *cobra.Command {
@@ -24,6 +25,10 @@ func reportCommand() *cobra.Command {
 	var period records.Period
 	var html string
 	var asJSON bool
+	checkOutputs := func(ledgers ...string) error {
+		return overwrite.Check([]overwrite.File{{Role: "--html", Path: html}, overwrite.Stdout},
+			append(overwrite.Files("the ledger", ledgers...), overwrite.File{Role: "the manifest", Path: a.File}))
+	}
 	show := func(c *cobra.Command, s *backtest.Summary) error {
 		if html != "" {
 			if err := writeReport(html, s.Agent, s); err != nil {
@@ -38,6 +43,9 @@ func reportCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "report LEDGER", Short: "Show the agent's returns and statistics, as a backtest does",
 		RunE: func(c *cobra.Command, args []string) error {
+			if err := checkOutputs(args[0]); err != nil {
+				return err
+			}
 			agents, _ := a.Agents() // the ledger may be any folder
 			s, err := summaryOf(c.Context(), &a, agents, args[0], period)
 			if err != nil {
@@ -50,6 +58,11 @@ func reportCommand() *cobra.Command {
 	flags.AddTo(c, "")
 	cli.JSONFlag(c, &asJSON)
 	onLedgers := a.OnLedgers(c, func(c *cobra.Command, named, others []*state.Agent) error {
+		for _, each := range slices.Concat(named, others) {
+			if err := checkOutputs(each.LedgerDir); err != nil {
+				return err
+			}
+		}
 		s, err := sumLedgers(c.Context(), &a, named, others, period, html != "")
 		if err != nil {
 			return cli.AsCheckFailure(fmt.Errorf("%w\nthe total is unknown; --agent reports on one market", err))

@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/sys/overwrite"
 )
 
 // trialPatience is how late the network of a new pod may come up, for example with a service mesh.
@@ -28,6 +29,10 @@ func trialCommand() *cobra.Command {
 		Hidden: true,
 		Args:   cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
+			result := overwrite.Files("RESULT_FILE", args[0])
+			if err := overwrite.Check(result, overwrite.Files("the manifest", a.File)); err != nil {
+				return err
+			}
 			if err := runTrial(c.Context(), &a, skipPrices); err != nil {
 				return errors.Join(err, os.WriteFile(args[0], []byte(err.Error()), 0o600))
 			}

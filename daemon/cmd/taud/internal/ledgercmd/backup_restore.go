@@ -27,6 +27,9 @@ func backupCommand() *cobra.Command {
 			if args[1] == "-" {
 				return cli.AsCheckFailure(ledger.BackupTar(args[0], terminal.Exact(c.OutOrStdout())))
 			}
+			if err := checkOutput("FOLDER", args[1], args[0]); err != nil {
+				return err
+			}
 			r, err := ledger.Backup(args[0], args[1], progress(c))
 			if err != nil {
 				return cli.AsCheckFailure(err)
@@ -49,6 +52,9 @@ func restoreCommand() *cobra.Command {
 			"For an agent in a cluster, follow docs/kubernetes/recovery.md#restore-a-backup-in-a-cluster.",
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
+			if err := checkOutput("LEDGER", args[1], args[0]); err != nil {
+				return err
+			}
 			if err := state.RefuseRoot(args[1], filepath.Dir(args[1])); err != nil {
 				return err
 			}

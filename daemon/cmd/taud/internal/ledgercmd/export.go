@@ -26,6 +26,9 @@ func exportCommand() *cobra.Command {
 				return errors.New("--last: expected the number of the last record to copy, found none. " +
 					"taud replay prints it for each range that it did not replay")
 			}
+			if err := checkOutput("FOLDER", args[1], args[0]); err != nil {
+				return err
+			}
 			head, err := ledger.CopyPrefix(args[0], args[1], last, progress(c))
 			if err != nil {
 				return cli.AsCheckFailure(err)

@@ -27,6 +27,9 @@ func proveCommand() *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("SEQ: expected a sequence number, found %q", args[1])
 			}
+			if err := checkOutput("--out", out, args[0]); err != nil {
+				return err
+			}
 			p, err := ledger.Prove(args[0], seq)
 			if err != nil {
 				return cli.AsCheckFailure(err)
