@@ -21,6 +21,8 @@ type Search struct {
 	Markets []Recording
 	// Keys are the settings that differ, such as risk.stopLossBps.
 	Keys []string
+	// Where has the conditions that the candidates meet. The search only reports them.
+	Where []string
 	// Candidates are the configurations.
 	Candidates []Candidate
 	// HoldoutPercent is the share of the recording's time that is out of sample, 1 to 90. Folds is
@@ -100,6 +102,7 @@ func (s *Search) Run(ctx context.Context) (*SearchResult, error) {
 		return nil, err
 	}
 	f.units = s.units()
+	f.Markets = s.tested(&s.Candidates[f.Chosen[0].candidate])
 	f.Warnings = s.warnings(parts, results)
 	for i := range results {
 		for _, note := range results[i].notes {
@@ -109,6 +112,14 @@ func (s *Search) Run(ctx context.Context) (*SearchResult, error) {
 		}
 	}
 	return f, nil
+}
+
+// tested describes the markets with a candidate's settings.
+func (s *Search) tested(c *Candidate) (all []SearchedMarket) {
+	for i, m := range s.Markets {
+		all = append(all, SearchedMarket{Name: m.Name, Settings: settings(c.Agents[i].Config)})
+	}
+	return all
 }
 
 // units returns the quote currency that all candidates and markets share, if there is one.

@@ -9,23 +9,57 @@ import (
 	"strconv"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
 )
 
-// ShownRows is how many candidates Print shows. WriteCSV and JSON have all.
+// ShownRows is how many of the best candidates a table shows. WriteCSV and JSON have all.
 const ShownRows = 10
 
-// shown returns the candidates that Print shows.
-func (f *SearchResult) shown() []Tried { return f.Tried[:min(ShownRows, len(f.Tried))] }
+// shown returns the indexes of Tried that a table shows: the best, and every walk-forward choice.
+func (f *SearchResult) shown() (rows []int) {
+	for i := range min(ShownRows, len(f.Tried)) {
+		rows = append(rows, i)
+	}
+	for i := range f.Chosen {
+		rows = append(rows, f.Chosen[i].Row-1)
+	}
+	slices.Sort(rows)
+	return slices.Compact(rows)
+}
+
+// choiceMark says for which folds the candidate Tried[i] was chosen. It is empty if there is none.
+func (f *SearchResult) choiceMark(i int) string {
+	var folds []string
+	for fold := range f.Chosen {
+		if f.Chosen[fold].Row == i+1 {
+			folds = append(folds, strconv.Itoa(fold+1))
+		}
+	}
+	switch {
+	case folds == nil:
+		return ""
+	case len(f.Chosen) == 1:
+		return "chosen"
+	case len(folds) == 1:
+		return "chosen for fold " + folds[0]
+	}
+	return "chosen for folds " + strings.Join(folds, ", ")
+}
+
+// advice follows the headline.
+func (f *SearchResult) advice() string {
+	return fmt.Sprintf("Expect that, not the top of the table: of %s, some are lucky.",
+		counted(len(f.Tried), "combination"))
+}
 
 // Print writes a human-readable table.
 func (f *SearchResult) Print(w io.Writer) error {
 	var b strings.Builder
-	b.WriteString(f.headline() + "\n")
-	fmt.Fprintf(&b, "Expect that, not the top of the table: of %d combinations, some are lucky.\n", len(f.Tried))
+	b.WriteString(f.headline() + "\n" + f.advice() + "\n")
 	for _, warning := range f.Warnings {
 		fmt.Fprintln(&b, "WARNING", warning)
 	}
@@ -41,15 +75,19 @@ func (f *SearchResult) Print(w io.Writer) error {
 	}
 	cells(append(header, "holding one buy", "trades", "won", "in sample "+string(f.Rank))...)
 	fmt.Fprintln(t)
-	for i, c := range f.shown() {
+	shown := f.shown()
+	for _, i := range shown {
+		c := &f.Tried[i]
 		out := &c.OutOfSample
 		row := slices.Concat([]string{strconv.Itoa(i + 1)}, c.Values, []string{f.Rank.text(out) + endedMark(out)})
 		for _, k := range others {
 			row = append(row, k.text(out))
 		}
-		cells(append(row, sign(out.BuyAndHold)+trades.Decimal(out.BuyAndHold, math.Abs(out.BuyAndHold)),
-			strconv.Itoa(out.Trades),
+		cells(append(row, out.holding(), strconv.Itoa(out.Trades),
 			strconv.Itoa(out.Won), f.Rank.text(&c.InSample)+endedMark(&c.InSample))...)
+		if mark := f.choiceMark(i); mark != "" {
+			fmt.Fprint(t, "  <- ", mark)
+		}
 		if codes := joinCodes(c.InSample.Warning, out.Warning); codes != "" {
 			fmt.Fprint(t, "  warning: ", codes)
 		}
@@ -58,17 +96,17 @@ func (f *SearchResult) Print(w io.Writer) error {
 	if err := t.Flush(); err != nil {
 		return err
 	}
-	if more := len(f.Tried) - ShownRows; more > 0 {
-		fmt.Fprintf(&b, "and %d more; use --csv or --json for all results\n", more)
+	if more := len(f.Tried) - len(shown); more > 0 {
+		fmt.Fprintf(&b, "and %s more; use --csv or --json for all results\n", explain.Count(more))
 	}
 	if slices.ContainsFunc(f.Tried, func(t Tried) bool { return t.OutOfSample.Ended+t.InSample.Ended > 0 }) {
 		b.WriteString("* a limit ended a run early; after the drawdown limit, --release-after continues\n")
 	}
 	f.printProbeWarnings(&b)
-	fmt.Fprintf(&b, "\nin sample      %s\n", f.InSample)
+	fmt.Fprintf(&b, "\nin sample      %s\n", f.describePeriod(f.InSample))
 	for _, c := range f.Chosen {
 		fmt.Fprintf(&b, "out of sample  %s: the best so far (%s) made %s\n",
-			c.Period, describe(f.Keys, c.Values), f.gain(c.Net))
+			f.describePeriod(c.Period), describe(f.Keys, c.Values), f.gain(c.Net))
 	}
 	all := &f.WalkForward
 	if all.parts() != nil {
@@ -98,7 +136,7 @@ func (f *SearchResult) Print(w io.Writer) error {
 // printProbeWarnings names the rows whose probes gave a warning, and quotes the best row's.
 func (f *SearchResult) printProbeWarnings(b *strings.Builder) {
 	var rows []string
-	for i := range f.shown() {
+	for _, i := range f.shown() {
 		warning := f.Tried[i].ProbeWarning
 		if warning == "" {
 			continue
@@ -133,6 +171,11 @@ func (r *Result) parts() []MarketResult {
 		return nil
 	}
 	return r.Markets
+}
+
+// holding formats the buy-and-hold PnL.
+func (r *Result) holding() string {
+	return sign(r.BuyAndHold) + trades.Decimal(r.BuyAndHold, math.Abs(r.BuyAndHold))
 }
 
 func endedMark(r *Result) string {
@@ -195,10 +238,20 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 	return c.Error()
 }
 
-// String returns both ends to the minute.
+// String returns both ends in UTC as --from and --to read them, with seconds only if they have any.
 func (p Period) String() string {
-	const minute = len("2006-01-02 15:04")
-	return moment(p.FromMS)[:minute] + " to " + moment(p.ToMS)[:minute]
+	exact := func(ms int64) string {
+		return strings.TrimSuffix(time.UnixMilli(ms).UTC().Format("2006-01-02 15:04:05.999"), ":00")
+	}
+	return exact(p.FromMS) + " to " + exact(p.ToMS)
+}
+
+// describePeriod returns the --from and --to that select exactly the rows of a part of the search.
+func (f *SearchResult) describePeriod(p Period) string {
+	if f.endsAtRow {
+		p.ToMS++ // --to stops before its time
+	}
+	return p.String()
 }
 
 // describe returns a candidate's settings on one line.

@@ -3,21 +3,15 @@ package backtest
 import (
 	"context"
 	"fmt"
-	"slices"
 )
 
-// probeRecommended probes the candidates that a user would choose: the rows of the table, and the
-// walk-forward selections. Look-ahead bias that only some settings have flatters those settings, and
-// so puts them here. It then notes in each of f.Tried whether that candidate was probed.
+// probeRecommended probes the candidates that a user would choose: the rows of the table, which
+// include the walk-forward selections. Look-ahead bias that only some settings have flatters those
+// settings, and so puts them here. It then notes in each of f.Tried whether that candidate was probed.
 func (s *Search) probeRecommended(ctx context.Context, f *SearchResult) error {
 	var recommended []int
-	for i := range f.shown() {
+	for _, i := range f.shown() {
 		recommended = append(recommended, f.Tried[i].candidate)
-	}
-	for _, chosen := range f.Chosen {
-		if !slices.Contains(recommended, chosen.candidate) {
-			recommended = append(recommended, chosen.candidate)
-		}
 	}
 	err := s.inParallel(ctx, len(recommended), func(ctx context.Context, _ worker, n int) error {
 		return s.probe(ctx, &s.Candidates[recommended[n]])

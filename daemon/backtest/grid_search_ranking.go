@@ -57,3 +57,38 @@ func (k Rank) compare(a, b *Result) int {
 	}
 	return cmp.Compare(score(b), score(a))
 }
+
+// flaw is why a result must not look good, whatever its figure is.
+type flaw string
+
+const (
+	untraded   flaw = "no trade"
+	endedEarly flaw = "ended by a limit"
+	noFigure   flaw = "figure undefined"
+)
+
+// Class returns the CSS class of the flaw's pattern.
+func (f flaw) Class() string {
+	return map[flaw]string{untraded: "idle", endedEarly: "ended-early", noFigure: "undefined"}[f]
+}
+
+// flaw returns the flaw of a result, or "" if it has none.
+func (k Rank) flaw(r *Result) flaw {
+	switch score, _ := k.of(r); {
+	case r.Ended > 0:
+		return endedEarly
+	case r.Trades == 0 && r.Net == 0:
+		return untraded
+	case score == nil:
+		return noFigure
+	}
+	return ""
+}
+
+// describe returns the figure with its flaw.
+func (k Rank) describe(r *Result) string {
+	if flaw := k.flaw(r); flaw != "" {
+		return fmt.Sprintf("%s (%s)", k.text(r), flaw)
+	}
+	return k.text(r)
+}

@@ -13,6 +13,9 @@ import (
 type SearchResult struct {
 	Keys []string `json:"keys"`
 	Rank Rank     `json:"rank"`
+	// Where has the conditions that the candidates meet, and Markets what they ran on.
+	Where   []string         `json:"where,omitempty"`
+	Markets []SearchedMarket `json:"markets"`
 	// InSample is the in-sample part of the recording. OutOfSample are the out-of-sample folds
 	// after it.
 	InSample    Period   `json:"in_sample"`
@@ -22,7 +25,8 @@ type SearchResult struct {
 	Tried []Tried `json:"tried"`
 	// Chosen are the walk-forward selections: for each fold, the best candidate on all earlier
 	// data, or the first in a tie. WalkForward is their result in the folds, which estimates what
-	// choosing parameters this way would earn.
+	// choosing parameters this way would earn. The first selection is "the chosen setting", which
+	// depends on the in-sample part alone.
 	Chosen      []Chosen `json:"chosen"`
 	WalkForward Result   `json:"walk_forward"`
 	// Warnings are the reasons why these figures may be false. Result.Warning refers to their codes.
@@ -32,6 +36,14 @@ type SearchResult struct {
 
 	// units has the quote currency, if all runs have the same.
 	units explain.Units
+	// endsAtRow is set if a period ends at its last trade or tick, and not at the end of a candle.
+	endsAtRow bool
+}
+
+// SearchedMarket is a market of a search. Its Settings are those of the chosen setting.
+type SearchedMarket struct {
+	Name     string    `json:"name"`
+	Settings []Setting `json:"settings"`
 }
 
 // Period is a part of the recording, in Unix milliseconds.
@@ -97,6 +109,12 @@ type Chosen struct {
 	Period
 	Values []string    `json:"values"`
 	Net    fixed.Value `json:"net"`
+	// Row is the candidate's place in SearchResult.Tried, from 1.
+	Row int `json:"row"`
+	// Before is its result on all data before the fold, for which it was chosen. InFold is its result
+	// in the fold.
+	Before Result `json:"before"`
+	InFold Result `json:"in_fold"`
 
 	candidate int // an index of Search.Candidates
 }
@@ -126,7 +144,8 @@ func (r *Result) measure(s *Summary, equity *track) {
 
 // found sorts the results, and makes the walk-forward selection.
 func (s *Search) found(parts []part, results []Result) (*SearchResult, error) {
-	f := &SearchResult{Keys: s.Keys, Rank: cmp.Or(s.Rank, "net"), InSample: parts[0].period()}
+	f := &SearchResult{Keys: s.Keys, Where: s.Where, Rank: cmp.Or(s.Rank, "net"), InSample: parts[0].period()}
+	f.endsAtRow = !slices.ContainsFunc(s.Markets, func(m Recording) bool { return m.Data.Kind == Candles })
 	var m checked
 	before := make([]Result, len(s.Candidates)) // each candidate's result before a fold
 	for i, c := range s.Candidates {
@@ -149,8 +168,10 @@ func (s *Search) found(parts []part, results []Result) (*SearchResult, error) {
 		p := parts[fold].period()
 		result := &results[best*len(parts)+fold]
 		f.OutOfSample = append(f.OutOfSample, p)
-		f.Chosen = append(f.Chosen,
-			Chosen{Period: p, Values: s.Candidates[best].Values, Net: result.Net, candidate: best})
+		chosen := Chosen{Period: p, Values: s.Candidates[best].Values, Net: result.Net, candidate: best}
+		chosen.Before.plus(&before[best], &m)
+		chosen.InFold.plus(result, &m)
+		f.Chosen = append(f.Chosen, chosen)
 		f.WalkForward.plus(result, &m)
 		for i := range before {
 			before[i].plus(&results[i*len(parts)+fold], &m)
@@ -159,6 +180,10 @@ func (s *Search) found(parts []part, results []Result) (*SearchResult, error) {
 	slices.SortStableFunc(f.Tried, func(a, b Tried) int {
 		return cmp.Or(f.Rank.compare(&a.OutOfSample, &b.OutOfSample), f.Rank.compare(&a.InSample, &b.InSample))
 	})
+	for i := range f.Chosen {
+		c := &f.Chosen[i]
+		c.Row = 1 + slices.IndexFunc(f.Tried, func(t Tried) bool { return t.candidate == c.candidate })
+	}
 	return f, m.err
 }
 

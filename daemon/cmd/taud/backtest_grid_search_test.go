@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -134,5 +135,45 @@ taud.run(wants, window=30)
 	code, _, stderr := runCLI(t, append(search, shifts+"-20..1/1")...)
 	if want := shifts + "1: the strategy has look-ahead bias"; code == 0 || !strings.Contains(stderr, want) {
 		t.Errorf("want the error %q, got %d, %s", want, code, stderr)
+	}
+}
+
+// TestSearchPageAgreesWithSingleBacktests gives each period that a search prints to --from and --to. The
+// times of the trades are no whole minutes.
+func TestSearchPageAgreesWithSingleBacktests(t *testing.T) {
+	dir := folder(t, "tick: {interval: 1s}", "economics: {slippageBpsLimit: 2000}", "risk: {maxDrawdownBps: 10000}")
+	for kind, row := range map[string]string{
+		"ts_ms,price,quantity,taker_side":  "\n%d,%.2f,1,buy",
+		"ts_ms,open,high,low,close,volume": "\n%d,%.2[2]f,%.2[2]f,%.2[2]f,%.2[2]f,1000",
+	} {
+		rows := kind
+		for i := range 400 {
+			rows += fmt.Sprintf(row, 1_700_000_000_000+1000*i, 100+float64(i*7%13)/5)
+		}
+		put(t, dir, "prices.csv", rows)
+		args := []string{"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", filepath.Join(dir, "prices.csv")}
+		file := filepath.Join(dir, "search.html")
+		code, stdout, stderr := runCLI(t, append(args, "--set", "strategy.signal.bandBps=0,10", "--html", file)...)
+		fold := regexp.MustCompile(`out of sample  (.*) to (.*): the best so far \((.*)\) made [+-]?(.*)`).
+			FindStringSubmatch(stdout)
+		inSample := regexp.MustCompile(`in sample      (.*) to (.*)`).FindStringSubmatch(stdout)
+		if code != 0 || fold == nil || inSample == nil {
+			t.Fatalf("%s: want a search, got %d, %s%s", kind, code, stdout, stderr)
+		}
+		page := readText(t, file)
+		headline, _, _ := strings.Cut(stdout, " (")
+		for _, want := range []string{headline, fold[1] + " to " + fold[2], "economics.capital"} {
+			if !strings.Contains(page, want) {
+				t.Errorf("%s: want %q on the page", kind, want)
+			}
+		}
+		_, stdout, stderr = runCLI(t, append(args, "--set", fold[3], "--from", fold[1], "--to", fold[2])...)
+		if !strings.HasPrefix(stdout[min(len("Made "), len(stdout)):], fold[4]) {
+			t.Errorf("%s: want %s from %s to %s, got %s%s", kind, fold[4], fold[1], fold[2], stdout, stderr)
+		}
+		_, stdout, stderr = runCLI(t, append(args, "--from", inSample[1], "--to", inSample[2])...)
+		if !strings.Contains(stdout, " 280 ") {
+			t.Errorf("%s: want 280 rows from %s to %s, got %s%s", kind, inSample[1], inSample[2], stdout, stderr)
+		}
 	}
 }
