@@ -13,12 +13,15 @@ import logging
 import posixpath
 import re
 import subprocess
+from html import escape, unescape
+from itertools import cycle
 from pathlib import Path
 
 from mkdocs.structure.files import File, InclusionLevel
 
 ROOT = Path(__file__).resolve().parents[2]
 IMAGES = (".gif", ".jpg", ".png", ".svg", ".webp")
+PHONE_COLUMNS = 44  # characters of a table that fit a screen of 375 px
 MOVED = {"README.md": "index.md", "docs/README.md": "contents.md"}
 
 # What makes a browser ask another host: any tag but a link, or a style sheet.
@@ -107,11 +110,30 @@ def on_page_content(html, page, **_):
     """Lays out the README as a home page, with its introduction next to its first manifest."""
     if "```mermaid" in page.markdown:
         log.warning("%s: expected an SVG file, found a Mermaid diagram, which needs a CDN", page.file.src_uri)
+    html = re.sub(r"<table>.*?</table>", label_cells, html, flags=re.DOTALL)
     if not page.is_homepage:
         return html
     page.meta["hide"] = ["navigation", "toc"]
     pitch, manifest, rest = re.split(r'(<div class="[^"]*highlight">.*?</div>)', html, maxsplit=1, flags=re.DOTALL)
     return f'<div class="home"><div class="hero"><div>{pitch}{BUTTONS}</div>{manifest}</div>{rest}</div>'
+
+
+def label_cells(match):
+    """Marks a table that is too wide for a phone, and gives its cells the headings that site.css shows there."""
+    table = match[0]
+    rows = [
+        [unescape(re.sub(r"<[^>]*>", "", cell)) for cell in re.findall(r"<t[hd]\b[^>]*>(.*?)</t[hd]>", row, re.DOTALL)]
+        for row in table.split("</tr>")[:-1]
+    ]
+    if sum(max(map(len, column)) + 2 for column in zip(*rows)) <= PHONE_COLUMNS:
+        return table
+    headings = cycle(rows[0])
+
+    def label(_):
+        heading = next(headings)
+        return f'<td data-heading="{escape(heading)}"' if heading else "<td"
+
+    return re.sub(r"<td\b", label, table).replace("<table>", "<table data-stacked>", 1)
 
 
 def on_post_page(html, **_):
