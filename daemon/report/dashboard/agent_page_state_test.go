@@ -1,7 +1,6 @@
 package dashboard_test
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -223,36 +222,47 @@ func (c *contents) sentences() string {
 // until reads events until one is as expected.
 func (a *agent) until(path string, as func(*contents) bool) *contents {
 	a.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), deadline)
+	var text string
+	for began := time.Now(); time.Since(began) < deadline; time.Sleep(50 * time.Millisecond) {
+		text = a.event(path, "")["data"]
+		c := new(contents)
+		if err := json.Unmarshal([]byte(text), c); err != nil {
+			a.t.Fatal(err)
+		}
+		if as(c) {
+			plain.Check(a.t, c.sentences())
+			return c
+		}
+	}
+	a.t.Fatalf("want other contents, got %s", text)
+	return nil
+}
+
+// event returns the fields of the event at path, for a browser whose last event had the ID last.
+func (a *agent) event(path, last string) map[string]string {
+	a.t.Helper()
+	ctx, cancel := context.WithTimeout(a.t.Context(), deadline)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+a.server.Addr().String()+path, nil)
 	if err != nil {
 		a.t.Fatal(err)
 	}
-	answer, err := http.DefaultClient.Do(request)
+	request.Header.Set("Last-Event-ID", last)
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		a.t.Fatal(err)
 	}
-	defer answer.Body.Close()
-	last := ""
-	for lines := bufio.NewReader(answer.Body); ; {
-		line, err := lines.ReadString('\n')
-		if err != nil {
-			a.t.Fatalf("%v; the last contents: %s", err, last)
-		}
-		text, ok := strings.CutPrefix(line, "data: ")
-		if !ok {
-			continue
-		}
-		c := new(contents)
-		if err := json.Unmarshal([]byte(text), c); err != nil {
-			a.t.Fatal(err)
-		}
-		if last = text; as(c) {
-			plain.Check(a.t, c.sentences())
-			return c
-		}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if err != nil {
+		a.t.Fatalf("want a response that ends, got %v", err)
 	}
+	fields := map[string]string{}
+	for line := range strings.Lines(string(body)) {
+		name, value, _ := strings.Cut(line, ":")
+		fields[name] = strings.TrimSpace(value)
+	}
+	return fields
 }
 
 func at(tick uint64) func(*contents) bool {
@@ -450,16 +460,19 @@ func TestPageIsNeverWaitedFor(t *testing.T) {
 	a.until("/events?whole", at(ticks))
 }
 
-func TestStreamsEndWithTheServer(t *testing.T) {
+func TestEventsHoldNoConnectionAndRepeatNoContents(t *testing.T) {
 	a := start(t, t.TempDir(), true)
-	answer, err := http.Get("http://" + a.server.Addr().String() + "/events")
-	if err != nil {
-		t.Fatal(err)
+	event := a.event("/events", "an older version")
+	if event["data"] == "" || event["retry"] != "1000" {
+		t.Fatalf("want the contents and a retry after a second, got %q", event)
 	}
-	defer answer.Body.Close()
-	a.stop()
-	if _, err := io.ReadAll(answer.Body); err != nil {
-		t.Errorf("expected a stream that ends in order, found %v", err)
+	for began := time.Now(); event["event"] != "unchanged"; event = a.event("/events", event["id"]) {
+		if time.Since(began) > deadline {
+			t.Fatalf("want the event unchanged, got %q", event)
+		}
+	}
+	if event["data"] != "" {
+		t.Errorf("want no data in the event unchanged, got %q", event["data"])
 	}
 }
 

@@ -4,45 +4,96 @@
 const control = (() => {
   let store = {};
   try { store = localStorage; } catch { /* storage is disabled, so the token lasts for this page */ }
+  let agents = [], shownRequest, results = []; // each agent has a url, a market and a standing
+  let refused, checked = 0; // the token that no agent accepts, and the time of the last check
+  const byID = id => document.getElementById(id);
   function adopt() {
     const given = new URLSearchParams(location.hash.slice(1)).get("token");
     if (given) {
       store.taudToken = given;
       history.replaceState(null, "", location.pathname + location.search);
     }
-    document.body.classList.toggle("unlocked", !!store.taudToken);
+    document.body.classList.toggle("unlocked", !!store.taudToken && store.taudToken !== refused);
+    showResults(results.filter(r => !r.locked || r.token === store.taudToken));
   }
-  for (const event of ["hashchange", "storage"]) addEventListener(event, adopt);
+  for (const event of ["hashchange", "storage"]) addEventListener(event, () => { adopt(); check(); });
   adopt();
 
-  // send returns the response of the agent whose page is at the relative URL base.
-  async function send(base, action, id) {
+  // check hides the buttons if every agent refuses the token, as after a restart.
+  async function check() {
+    const token = store.taudToken;
+    if (!token || !agents.length) return;
+    checked = Date.now();
+    let unlocked = false;
+    for (const { url } of agents) {
+      const response = fetch(`${url}control?check`, { method: "POST", headers: { Authorization: `Bearer ${token}` }, signal: AbortSignal.timeout(5000) });
+      const answer = await response.then(r => r.json()).catch(() => null);
+      if (unlocked = answer?.unlocked !== false) break; // An agent that does not answer might still sell.
+    }
+    if (token !== store.taudToken) return;
+    refused = unlocked ? undefined : token;
+    keepFocus(adopt);
+  }
+
+  // send returns the response of an agent.
+  async function send(agent, action, id) {
+    const token = store.taudToken;
     try {
-      const response = await fetch(`${base}control`, {
+      const response = await fetch(`${agent.url}control?${zoneQuery}`, {
         method: "POST", referrerPolicy: "same-origin", body: JSON.stringify({ action, id }), signal: AbortSignal.timeout(45000),
-        headers: { Authorization: `Bearer ${store.taudToken}`, "Taud-Nonce": crypto.getRandomValues(new Uint32Array(4)).join("-") },
+        headers: { Authorization: `Bearer ${token}`, "Taud-Nonce": crypto.getRandomValues(new Uint32Array(4)).join("-") },
       });
-      if (response.status === 401) {
-        delete store.taudToken;
-        adopt();
-      }
-      return await response.json();
+      const locked = response.status === 401;
+      if (locked) check();
+      return { ...await response.json(), locked, token };
     } catch {
       return { done: false, text: "The agent did not respond, so the result is unknown. Check taud status." };
     }
   }
-  // on makes a button run act, which returns a response, and shows that. question may ask first.
-  function on(id, act, question) {
-    const button = document.getElementById(id), result = document.getElementById("result");
+
+  function showResults(next) {
+    if (next.length === results.length && next.every((r, i) => r === results[i])) return;
+    results = next;
+    byID("result").replaceChildren(...results.map(r => r.element));
+  }
+  // A result stays while its agent stands as the button left it. The page can take this long to show that.
+  const settling = 3000;
+  function holds(r) {
+    const agent = agents.find(a => a.url === r.url);
+    if (!agent || r.locked || !r.at) return !!agent;
+    const standing = JSON.stringify([agent.standing, r.id && shownRequest]);
+    if (Date.now() - r.at < settling) return !!(r.standing = standing);
+    if (r.done && !r.id && agent.standing.state === "Running") return false; // it was resumed meanwhile
+    return standing === (r.standing ??= standing);
+  }
+  // press sends an action to each of the agents, and shows each response as it arrives.
+  function press(to, action, id) {
+    const waiting = to.map(a => ({ url: a.url, id, element: make("p", `${a.market}: Waiting for the agent…`) }));
+    showResults(waiting);
+    return Promise.all(to.map(async (a, i) => {
+      const r = Object.assign(waiting[i], await send(a, action, id), { at: Date.now() });
+      r.element.className = r.done ? "" : "failed";
+      r.element.replaceChildren(make("b", `${a.market}, ${clock(r.at, { second: "2-digit" })}: `), r.text.replace(/^./, c => c.toUpperCase()));
+    }));
+  }
+  // on makes a button send its action: to the agent of the request that about returns, or else to all. question may ask first.
+  function on(action, { question, about } = {}) {
+    const button = byID(action);
     button.addEventListener("click", async () => {
       if (button.ariaBusy || question && !confirm(question())) return;
       button.ariaBusy = "true";
-      Object.assign(result, { className: "", textContent: "Waiting for the agent…" });
-      const response = await act();
-      Object.assign(result, { className: response.done ? "" : "failed", textContent: response.text });
-      result.scrollIntoView({ block: "nearest" });
+      const request = about?.();
+      await press(agents.filter(a => !request || a.url === request.url), action, request?.id);
+      byID("result").scrollIntoView({ block: "nearest" });
       button.ariaBusy = null;
     });
   }
-  return { send, on };
+  // see takes the contents that the daemon has just confirmed.
+  function see(now, reconnected) {
+    agents = now.agents ?? [{ url: "", market: now.name, standing: now.standing }];
+    shownRequest = now.request?.id;
+    showResults(results.filter(holds));
+    if (now.controls && (reconnected || Date.now() - checked > 5000)) check();
+  }
+  return { on, see };
 })();

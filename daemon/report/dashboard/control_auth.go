@@ -80,8 +80,7 @@ func (t *Token) admit(r *http.Request, stateDir string) (int, error) {
 	case new(http.CrossOriginProtection).Check(r) != nil:
 		return http.StatusForbidden, errors.New("expected a request from the page itself, found another origin")
 	case !t.unlocks(r, stateDir):
-		return http.StatusUnauthorized, errors.New("your link is missing or out of date, so " +
-			"run taud dashboard for a new one")
+		return http.StatusUnauthorized, errors.New("your link is missing or out of date")
 	case nonce == "":
 		return http.StatusBadRequest, errors.New("expected the header " + nonceHeader + ", found none")
 	}
@@ -93,8 +92,13 @@ func (t *Token) admit(r *http.Request, stateDir string) (int, error) {
 
 // Control serves the buttons. It takes {"action":"approve","id":ID}, the same with deny, or the
 // action pause or flatten alone, and returns a command.Response. Register it for POST only.
+// With the query "check", it only reports whether the request's token works.
 func (p *Page) Control() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Query().Has("check") {
+			p.checkToken(w, r)
+			return
+		}
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(command.AskTime + slowest))
 		status, response := p.control(r)
 		w.Header().Set("Content-Type", "application/json")

@@ -51,21 +51,22 @@
     new ResizeObserver(() => requestAnimationFrame(() => box.hidden || plot.setSize(size()))).observe(box);
   }
 
-  // toAll sends a request to every agent. It is done only if each has done it.
-  async function toAll(action) {
-    const all = await Promise.all(agents.map(async a => ({ name: a.name, ...await control.send(a.url, action) })));
-    return { done: all.every(r => r.done), text: all.map(r => `${r.name} – ${r.text}`).join("\n") };
-  }
-  control.on("pause", () => toAll("pause"));
-  control.on("flatten", () => toAll("flatten"), () => `${at("name").textContent}\nSell every position now? Nothing is bought until you run taud resume.`);
+  control.on("pause");
+  control.on("flatten", { question: () => `${at("name").textContent}\nSell every position now? Nothing is bought until you run taud resume.` });
 
-  follow(() => `events?${zoneQuery}`, now => {
-    agents = now.agents;
-    at("barKey").hidden = !agents.some(a => a.daily.atRisk > a.daily.used);
-    units = now.units;
-    nameCurrency(units);
+  function markets(all) {
+    agents = all;
     navigation("./", agents);
     change("agents", agents, rows);
-    change("curve", now.curve, curve);
+  }
+  follow(() => `events?${zoneQuery}`, {
+    show(now) {
+      at("barKey").hidden = !now.agents.some(a => a.daily.atRisk > a.daily.used);
+      units = now.units;
+      nameCurrency(units);
+      markets(now.agents);
+      change("curve", now.curve, curve);
+    },
+    forget: () => markets(agents.map(a => ({ ...a, level: "idle", headline: "Unknown", note: "" }))),
   });
 })();

@@ -66,8 +66,8 @@ func TestOverviewHidesNeitherAHaltNorARequest(t *testing.T) {
 	if eth := o.Agents[1]; eth.URL != "./eth/" || eth.Headline != "Running. Buy 100 USD of ETH?" {
 		t.Errorf("expected a link to the request of eth, found %+v", eth)
 	}
-	if o.Request != nil {
-		t.Errorf("expected no button below the text of a halt, found %+v", o.Request)
+	if r := o.Request; r == nil || !strings.HasPrefix(r.Terms, "ETH/USD – Running. Buy 100 USD of ETH? ") {
+		t.Errorf("expected the request of eth with its own terms below the halt, found %+v", r)
 	}
 	a.members = []Member{a.members[2], a.members[1]}
 	if r := a.overview(noon).Request; r == nil || r.URL != "./eth/" {

@@ -21,6 +21,13 @@ const write = (id, text) => change(id, text ?? "", (e, text) => { e.textContent 
 const classed = (of, e) => Object.assign(e, { className: of });
 const signed = (name, text) => make(name, text, { "+": "up", "-": "down" }[text[0]]);
 
+// keepFocus calls draw. If that takes the focused element away, the verdict gets the focus: the next button could be another request's.
+function keepFocus(draw) {
+  const focused = document.activeElement;
+  draw();
+  if (focused !== document.body && (focused.disabled || !focused.checkVisibility())) at("verdict").focus({ preventScroll: true });
+}
+
 function verdict(v) {
   at("verdict").className = v.level;
   write("state", v.headline);
@@ -32,16 +39,16 @@ let openRequest, arming;
 function request(e, r) {
   e.hidden = !r;
   openRequest = r;
-  if (!r) return;
-  write("reason", r.reason);
-  // Another request can take this one's place just before a tap, so a new one can't be approved at once.
-  at("approve").disabled = true;
-  clearTimeout(arming);
-  arming = setTimeout(() => { at("approve").disabled = r.approved; }, 1500);
+  if (!r) return delete shown.choices;
+  for (const id of ["terms", "reason"]) write(id, r[id]);
+  // Another request can take this one's place just before a tap, so a new one can't be answered at once.
+  change("choices", [r.url, r.id, r.approved], () => {
+    at("approve").disabled = at("deny").disabled = true;
+    clearTimeout(arming);
+    arming = setTimeout(() => { at("approve").disabled = r.approved; at("deny").disabled = false; }, 1500);
+  });
 }
-for (const action of ["approve", "deny"]) {
-  control.on(action, () => control.send(openRequest.url, action, openRequest.id));
-}
+for (const action of ["approve", "deny"]) control.on(action, { about: () => openRequest });
 
 const fact = f => group("div", group("dt", f.name, " ", make("small", f.small)), signed("dd", f.value));
 
@@ -71,43 +78,63 @@ function trades(e, [table, others, zone]) {
   const head = ["Market", `Sold (${zone})`, "Entry", "Exit", "Sold by", "Result"].map(text => make("th", text));
   const row = t => group("tr", ...[t.market, t.sold, t.entry, t.exit].map(text => make("td", text)),
     group("td", t.by, make("small", t.note)), signed("td", t.result));
-  const rows = group("div", group("table", group("thead", group("tr", ...head)), group("tbody", ...(table.rows ?? []).map(row))));
-  Object.assign(rows, { className: "scroll", tabIndex: 0, role: "group", ariaLabel: "Latest trades" });
+  if (!e.firstChild) { // The box that scrolls is made once, so it keeps the focus and its place.
+    const box = Object.assign(make("div", "", "scroll"), { tabIndex: 0, role: "group", ariaLabel: "Latest trades" });
+    e.append(group("h2", "Latest trades ", make("small", "after fees")), make("div", ""), box);
+  }
+  const [, above, rows] = e.children;
   const notes = [...others ?? [], ...table.warnings ?? []].map(text => make("p", text));
-  e.replaceChildren(group("h2", "Latest trades ", make("small", "after fees")), ...notes);
-  if (table.rows || !notes.length) e.append(table.rows ? rows : make("p", "No trade has been closed yet."));
+  above.replaceChildren(...table.rows || notes.length ? notes : [make("p", "No trade has been closed yet.")]);
+  rows.hidden = !table.rows;
+  rows.replaceChildren(group("table", group("thead", group("tr", ...head)), group("tbody", ...(table.rows ?? []).map(row))));
 }
 
 // navigation links the portfolio's page, which is at the relative URL base, and the page of each market.
 function navigation(base, agents) {
-  const links = agents.map(a => [a.market.split("/")[0], base + a.url, `icon ${a.level}`]);
-  change("nav", [["Overview", base], ...links], (e, all) => e.replaceChildren(...all.map(([text, href, of]) => {
-    const link = Object.assign(make("a", text, of), { href });
+  const links = agents.map(a => [a.market.split("/")[0], base + a.url]);
+  change("nav", [["Overview", base], ...links], (e, all) => e.replaceChildren(...all.map(([text, href]) => {
+    const link = Object.assign(make("a", text), { href });
     if (link.pathname === location.pathname) link.ariaCurrent = "page";
     return link;
   })));
+  agents.forEach((a, i) => { at("nav").children[i + 1].className = `icon ${a.level}`; }); // in place, so a link keeps the focus
 }
 
 const zoneQuery = `zone=${encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone)}`;
-const clock = (ms, parts) => new Date(ms).toLocaleString("en-GB", { hour: "2-digit", minute: "2-digit", timeZoneName: "short", ...parts });
+// clock names the zone as the daemon does, unless that name is not of this time: summer time may have begun since.
+function clock(ms, parts) {
+  const format = { hour: "2-digit", minute: "2-digit", timeZone: localZone === "UTC" ? "UTC" : undefined, ...parts };
+  const sameOffset = zoneOffset(ms) === zoneOffset(Date.now());
+  return new Date(ms).toLocaleString("en-GB", sameOffset ? format : { ...format, timeZoneName: "short" }) + (sameOffset ? ` ${localZone}` : "");
+}
 const dayAndClock = ms => clock(ms, { day: "numeric", month: "short" });
 
-// follow shows the header of each event from url(), and passes it to show. It returns a function that
-// opens the stream again. A browser does that by itself after most errors, but not after all.
-function follow(url, show) {
-  let source, silence, documentID;
-  let heard;
-  const lost = () => verdict({
-    level: "bad", headline: "No connection", action: "Check that the daemon runs, and your network",
-    text: heard && `What you see is from ${dayAndClock(heard)}.`,
-  });
+// follow shows the header of each event from url(), and passes it to show. It calls confirmed whenever the daemon
+// has answered, and forget once it does not. It returns a function that asks again at once.
+// A response has one event and ends, so an error after an event is normal, and the browser reconnects by itself.
+function follow(url, { show, confirmed, forget }) {
+  let source, silence, documentID, latest;
+  let heard, connected = false;
+  function lost(removed) {
+    connected = false;
+    const v = removed
+      ? { level: "idle", headline: "This market was removed", action: "The daemon no longer runs this agent" }
+      : { level: "bad", headline: "No connection", action: "Check that the daemon runs, and your network" };
+    document.title = `${v.headline} – ${at("name").textContent}`;
+    document.body.classList.add("lost");
+    keepFocus(() => {
+      verdict({ ...v, text: heard && `What you see is from ${dayAndClock(heard)}.` });
+      if (removed) at("controls").hidden = true;
+      forget(removed);
+    });
+  }
   function take(now) {
     if (documentID && documentID !== now.document) return location.reload(); // the daemon was upgraded
     documentID = now.document;
+    localZone = now.zone;
     document.title = `${now.name} – ${now.headline}`;
-    for (const id of ["name", "subtitle"]) write(id, now[id]);
-    heard = Date.now();
-    write("updated", `Updated ${clock(heard, { second: "2-digit" })}`);
+    document.body.classList.remove("lost");
+    for (const id of ["name", "subtitle", "unlock"]) write(id, now[id]);
     write("mode", /live/i.test(now.mode) && !now.realMoney ? "Demo" : now.mode);
     write("real", now.realMoney ? "real money" : "no real money");
     at("mode").parentNode.hidden = !now.mode;
@@ -120,11 +147,31 @@ function follow(url, show) {
   }
   function listen() {
     source?.close();
-    source = new EventSource(url());
-    const hear = seconds => { clearTimeout(silence); silence = setTimeout(() => { lost(); listen(); }, seconds * 1000); };
-    source.onmessage = e => { hear(30); take(JSON.parse(e.data)); };
-    source.onerror = () => { lost(); hear(source.readyState === EventSource.CLOSED ? 2 : 10); };
-    hear(30);
+    const own = source = new EventSource(url());
+    let answered = false, text;
+    const hear = seconds => { clearTimeout(silence); silence = setTimeout(() => { if (own.readyState !== EventSource.CLOSED) lost(); listen(); }, seconds * 1000); };
+    function answer(e) {
+      answered = true;
+      hear(15);
+      text = e.data || text;
+      if (e.data || !connected) keepFocus(() => take(latest = JSON.parse(text)));
+      heard = Date.now();
+      write("updated", `Updated ${clock(heard, { second: "2-digit" })}`);
+      control.see(latest, !connected);
+      connected = true;
+      confirmed?.(latest);
+    }
+    for (const name of ["message", "unchanged"]) own.addEventListener(name, answer);
+    own.onerror = async () => {
+      if (answered) return answered = false;
+      if (own.readyState !== EventSource.CLOSED) return lost();
+      // The browser has given up after an HTTP error, and does not tell which.
+      const response = await fetch(url(), { method: "HEAD", signal: AbortSignal.timeout(5000) }).catch(() => null);
+      if (source !== own) return;
+      lost(response?.status === 404);
+      hear(2);
+    };
+    hear(15);
   }
   listen();
   return listen;

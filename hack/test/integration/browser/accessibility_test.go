@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -16,10 +17,10 @@ import (
 
 var pictures = flag.String("pictures", "", "a folder for a picture of each page that axe-core checks")
 
-// firstScreen is the height that a phone of 390 by 844 px leaves to a page.
+// firstScreen is the height that a phone that is 844 px high leaves to a page.
 const firstScreen = 720
 
-// auditor checks pages with axe-core, at both widths and in both color schemes.
+// auditor checks pages with axe-core, at both widths, in both color schemes and at both pixel ratios.
 type auditor struct {
 	*browser.Browser
 	t   *testing.T
@@ -30,6 +31,7 @@ func newAuditor(t *testing.T) *auditor {
 	tier.Program(t, "npm")
 	b, _ := start(t)
 	a := &auditor{Browser: b, t: t}
+	a.must(a.BeforeEachPage(watchCanvas))
 	dir := t.TempDir()
 	for _, name := range []string{"package.json", "package-lock.json"} {
 		text, err := os.ReadFile(name)
@@ -58,23 +60,30 @@ const violations = `axe.run({ preload: false, resultTypes: ["violations"] }).the
 	.filter(v => ["serious", "critical"].includes(v.impact) || v.id === "page-has-heading-one")
 	.map(v => v.id + ": " + v.nodes.slice(0, 3).map(n => n.target + " " + n.failureSummary)).join("\n"))`
 
-// cutOff lists the boxes of the dashboard whose contents are wider than they are, and so hidden or overlapping.
+// cutOff lists the boxes of the dashboard, and the docs' tables on a phone, whose contents are wider
+// than they are, and so hidden or overlapping.
 const cutOff = `Promise.resolve([...document.querySelectorAll(
-	"#answers div, #markets, #curve, #agents tr > *, #pipeline > li, #position")]
+	"#answers div, #markets, #curve, #agents tr > *, #pipeline > li, #position, #answers ~ * .scroll, " +
+	(innerWidth < 400 ? ".md-typeset__scrollwrap, .md-typeset table" : "#none"))]
 	.filter(e => e.scrollWidth > e.clientWidth + 2).map(e => "cut off: " + e.textContent.slice(0, 60)).join("\n"))`
 
 // audit opens a page, waits until the expression ready is true, and checks it. The element top, if one is
 // named, must end within the first screen.
 func (a *auditor) audit(name, url, ready, top string) {
 	a.t.Helper()
-	for _, width := range []int64{390, 1280} {
+	for _, width := range []int64{375, 1280} {
 		for _, scheme := range []string{"light", "dark"} {
 			view := fmt.Sprintf("%s-%d-%s", name, width, scheme)
+			a.Ratio = 2
+			if scheme == "dark" && *pictures == "" { // The scheme changes no size, so it can share the ratio's views.
+				a.Ratio = 1
+			}
 			a.must(a.Open(url, width, firstScreen, scheme == "dark"))
 			a.must(a.Until(ready))
 			a.must(a.Eval(a.axe))
 			a.expectNone(view, violations)
 			a.expectNone(view, cutOff)
+			a.expectNone(view, smallText)
 			a.expectNone(view, fmt.Sprintf(
 				`Promise.resolve(document.documentElement.scrollWidth > %d ? "it scrolls sideways" : "")`, width))
 			if top != "" {
@@ -86,7 +95,8 @@ func (a *auditor) audit(name, url, ready, top string) {
 			}
 		}
 	}
-	a.must(a.Open("about:blank", 390, firstScreen, false)) // which ends its stream of events
+	a.Ratio = 1
+	a.must(a.Open("about:blank", 390, firstScreen, false)) // which ends its requests for events
 }
 
 func (a *auditor) expectNone(view, faults string) {
@@ -144,7 +154,12 @@ func TestDocsSiteIsAccessible(t *testing.T) {
 	// The theme remembers a scheme, so without the second condition only the first one would be checked.
 	const ready = `document.querySelector(".md-code__button, .md-clipboard") &&
 		matchMedia("(prefers-color-scheme: dark)").matches === (document.body.dataset.mdColorScheme === "slate")`
-	for _, page := range []string{"index", "strategies/backtest", "strategies/python"} {
-		a.audit("docs-"+filepath.Base(page), site.URL+"/"+page+".html", ready, "")
+	pages := []string{"index", "strategies/backtest", "strategies/python"}
+	if *pictures != "" || os.Getenv("TAUDAEMON_FULL") != "" { // long pages, with wide tables or diagrams
+		pages = append(pages, "reference/troubleshooting", "reference/metrics", "repository/charts/taudaemon/index",
+			"trading/limits", "kubernetes/recovery")
+	}
+	for _, page := range pages {
+		a.audit("docs-"+strings.ReplaceAll(page, "/", "-"), site.URL+"/"+page+".html", ready, "")
 	}
 }

@@ -26,8 +26,11 @@ import (
 var ErrNotInstalled = errors.New("expected chromium or google-chrome, found neither: on Debian, " +
 	"apt-get install chromium")
 
-// Browser is a running Chromium with one tab.
+// Browser is a running Chromium with one tab, or a further window of it.
 type Browser struct {
+	// Ratio is the pixel ratio of the pages that Open loads from now on. Zero means 1.
+	Ratio float64
+
 	tab context.Context // chromedp identifies a tab by its context
 
 	mu       sync.Mutex
@@ -50,7 +53,32 @@ func Start(ctx context.Context) (*Browser, error) {
 	return b, nil
 }
 
-// Close stops the browser and removes its profile.
+// NewWindow opens another visible window, which shares the browser's connections and storage.
+func (b *Browser) NewWindow() (*Browser, error) {
+	w := &Browser{Ratio: b.Ratio}
+	tab, cancel := chromedp.NewContext(b.tab, chromedp.WithListener(w.record), chromedp.WithNewWindow(true))
+	if err := chromedp.Do(tab); err != nil {
+		cancel()
+		return nil, err
+	}
+	w.tab = tab
+	return w, nil
+}
+
+// SetZone sets the time zone of the pages, such as Europe/Berlin.
+func (b *Browser) SetZone(name string) error {
+	_, err := chromedp.Call(b.tab, emulation.SetTimezoneOverride, emulation.SetTimezoneOverrideParams{TimezoneID: name})
+	return err
+}
+
+// BeforeEachPage runs JavaScript in each page that Open loads from now on, before the page's own.
+func (b *Browser) BeforeEachPage(script string) error {
+	_, err := chromedp.Call(b.tab, page.AddScriptToEvaluateOnNewDocument,
+		page.AddScriptToEvaluateOnNewDocumentParams{Source: script})
+	return err
+}
+
+// Close closes a further window, or stops the browser and removes its profile.
 func (b *Browser) Close() error { return chromedp.Cancel(b.tab) }
 
 func (b *Browser) record(event any) {
@@ -82,7 +110,8 @@ func (b *Browser) Open(url string, width, height int64, dark bool) error {
 	if _, err := chromedp.Call(b.tab, emulation.SetEmulatedMedia, media); err != nil {
 		return err
 	}
-	return chromedp.Do(b.tab, chromedp.EmulateViewport(width, height), chromedp.Navigate(url))
+	viewport := chromedp.EmulateViewport(width, height, chromedp.EmulateScale(max(b.Ratio, 1)))
+	return chromedp.Do(b.tab, viewport, chromedp.Navigate(url))
 }
 
 // Eval runs JavaScript in the page.
@@ -105,7 +134,7 @@ func (b *Browser) Await(script string) (string, error) {
 // Until waits until a JavaScript expression is truthy, or the context of Start is done.
 func (b *Browser) Until(expression string) error {
 	if err := chromedp.Do(b.tab, chromedp.Poll[chromedp.Void](expression, chromedp.WithPollingTimeout(0))); err != nil {
-		return fmt.Errorf("wait for %s: %w", expression, err)
+		return fmt.Errorf("wait for %s: %w; the browser logged %q", expression, err, b.Problems())
 	}
 	return nil
 }

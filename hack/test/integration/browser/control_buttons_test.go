@@ -44,7 +44,7 @@ func TestButtonsInABrowser(t *testing.T) {
 	mux.Handle("GET /xrp/events", p.Events())
 	mux.Handle("POST /xrp/control", p.Control())
 	server := httptest.NewServer(mux)
-	defer server.Config.Close() // server.Close would wait for the stream of events
+	defer server.Close()
 	p.Token.PrintLink(server.Listener.Addr())
 	var link string
 	for lines := bufio.NewScanner(screen); !strings.HasPrefix(link, "http") && lines.Scan(); {
@@ -68,7 +68,7 @@ func TestButtonsInABrowser(t *testing.T) {
 				t.Errorf("%s: expected the request %q, found %q", id, want, got)
 			}
 			must(inbox.Done(r, command.Response{Done: true, Text: "taken"}))
-			until(`document.getElementById("result").textContent.endsWith("taken")`)
+			until(`document.getElementById("result").textContent.endsWith(": Taken")`)
 		}
 		until(fmt.Sprint(`document.documentElement.scrollWidth <= `, width))
 	}

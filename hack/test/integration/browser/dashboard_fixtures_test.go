@@ -1,7 +1,6 @@
 package browser_test
 
 import (
-	"context"
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
@@ -155,7 +154,7 @@ func serveScenes(t *testing.T) (url string) {
 	dashboard.HandlePortfolio(few, []dashboard.Member{members[0], members[1], members[3]}, noOthers, nil)
 	dashboard.HandlePortfolio(mux, slices.Repeat(members, 2)[:20], noOthers, nil)
 	server := httptest.NewServer(mux)
-	context.AfterFunc(t.Context(), func() { _ = server.Config.Close() }) // server.Close would wait for the streams
+	t.Cleanup(server.Close)
 	return server.URL
 }
 
