@@ -19,7 +19,7 @@ import (
 //  3. The request is dropped when it expires, on a flat signal, on a restart, and when anything
 //     else blocks the buy.
 //  4. A command record approves the request by its ID. The first tick whose ask is within BandBps
-//     of the request's then consumes it, and buys at most its quantity.
+//     of the request's then consumes it, and buys at most its quantity. The loop runs an extra tick for that.
 //  5. A command record may deny the request instead, which drops it. Until it would have expired,
 //     only a newly pushed proposal opens another, so that a signal that lasts does not ask at once.
 //
@@ -118,6 +118,12 @@ func (s *State) RequestAt(ms int64) *BuyRequest {
 		return nil
 	}
 	return s.Request
+}
+
+// ApprovalAllows reports whether an approved buy waits at a Unix time in milliseconds, and may be made at that ask.
+func (s *State) ApprovalAllows(p *Params, ms int64, ask fixed.Value) bool {
+	r := s.RequestAt(ms)
+	return r != nil && r.Approved && r.allows(p, new(s.Strategy.Long.Terms()), ask)
 }
 
 // applyApproval approves or drops the waiting buy, if the command names it. It runs after any

@@ -10,23 +10,33 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
-// latestPrice returns the price to show at the Unix time ms. Without a position, the loop may read
-// no price for a day, so the streams stand in. No decision and no record uses their price.
+// latestPrice returns the price to show at the Unix time ms. Without a position, the loop may not tick
+// for a day, so the probes and the streams stand in. No decision and no record uses their price.
 func (r *Reporter) latestPrice(status loop.RunStatus, ms int64) (read Price) {
 	if latest := status.Price; latest.Price > 0 {
 		read = Price{Value: latest.Price.String(), Time: time.UnixMilli(latest.MS).UTC()}
 	}
-	if r.Streams == nil || status.State.Holds() || status.SourcesUnconfirmed {
+	if status.State.Holds() || status.SourcesUnconfirmed {
 		return read
 	}
-	fresh, _ := guard.Freshness(status.Boot.Params.Freshness, r.Streams.Latest(ms), ms) // an overflow is no quorum
-	if fresh.OK {
-		r.streamed = Price{Value: fresh.Median.String(), Time: time.UnixMilli(ms).UTC()}
+	probed := status.Dependencies().Prices
+	if probed.MS > max(status.Price.MS, r.standIn.Time.UnixMilli()) {
+		r.noteStandIn(status.Boot, probed.Quotes, probed.MS)
 	}
-	if r.streamed.Time.After(read.Time) {
-		return r.streamed
+	if r.Streams != nil {
+		r.noteStandIn(status.Boot, r.Streams.Latest(ms), ms)
+	}
+	if r.standIn.Time.After(read.Time) {
+		return r.standIn
 	}
 	return read
+}
+
+// noteStandIn keeps the price of quotes that were read at the Unix time ms, if they have a quorum.
+func (r *Reporter) noteStandIn(boot *core.Boot, quotes []guard.Quote, ms int64) {
+	if fresh, _ := guard.Freshness(boot.Params.Freshness, quotes, ms); fresh.OK { // an overflow is no quorum
+		r.standIn = Price{Value: fresh.Median.String(), Time: time.UnixMilli(ms).UTC()}
+	}
 }
 
 // outagePlan says what the rule in core/price_outage.go does with the position of s. account is that of the

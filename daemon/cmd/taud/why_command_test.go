@@ -38,6 +38,28 @@ func TestWhyShowsTheLossLimitsAsTheyStoodAfterTheTick(t *testing.T) {
 	}
 }
 
+func TestWhyTellsHowARequestHasEnded(t *testing.T) {
+	const request = "The request to buy 1 at about 100 "
+	for want, end := range map[string]func(a *agenttest.Agent){
+		request + "expired at 22:23:23 UTC without an answer.": (*agenttest.Agent).Crash,
+		request + "lapsed at 22:13:23 UTC, and nothing was":    (*agenttest.Agent).Stop,
+		"Your approval to buy 1 at about 100 lapsed at 22:23:23 UTC": func(a *agenttest.Agent) {
+			a.Price = agenttest.At("102")
+			a.Lease.Command.Approve = a.State().Request.ID
+			a.Tick(1)
+			a.Crash()
+		},
+	} {
+		a := agenttest.New(t, "risk: {approval: {}}")
+		a.Start()
+		a.Until("a request", 5, func() bool { return a.State().Request != nil })
+		end(a)
+		if _, out, stderr := runCLI(t, "why", "--ledger", a.Dir); !strings.Contains(out, want) {
+			t.Errorf("expected %q, found %s%s", want, out, stderr)
+		}
+	}
+}
+
 // noOffers is a venue at which every order expires.
 type noOffers struct{ venue.Venue }
 

@@ -377,7 +377,7 @@ func TestBlocksAreListedExceptThatOfTheVerdict(t *testing.T) {
 // showSources sets a status with a good source, an old one, and one that fails with a text.
 func (a *agent) showSources(failure string) {
 	a.server.Set(report.Snapshot{Report: *a.server.Status().Report, Sources: []report.Source{
-		{Name: "kraken", OK: true, Price: "100.5", AgeMillis: new(int64(1200))},
+		{Name: "kraken", OK: true, Price: "100.5", PublishedMillis: time.Now().Add(-3 * time.Minute).UnixMilli()},
 		{Name: "pyth", Price: "99", AgeMillis: new(int64(9000)), Why: "published 9000 ms ago, at most 3000 expected"},
 		{Name: "coinbase", Why: failure},
 	}})
@@ -387,7 +387,7 @@ func TestEachSourceIsShownWithWhatIsWrong(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, nil)
 	a.showSources("status\u202e 503")
-	const want = "[{kraken true 100.5, 1.2 s old} {pyth false 99 is not used (published 9000 ms ago, " +
+	const want = "[{kraken true 100.5, 3 min old} {pyth false 99 is not used (published 9000 ms ago, " +
 		"at most 3000 expected)} {coinbase false status 503}]"
 	if found := fmt.Sprint(a.until("/events", at(1)).Sources); found != want {
 		t.Errorf("expected %s, found %s", want, found)

@@ -56,6 +56,9 @@ func moneyOf(s *report.Summary, now time.Time) *money {
 		l, p := lossesOf(&s.Agents[i])
 		for column, amount := range l.Amounts() {
 			sum := losses.Amounts()[column]
+			if status.Exceeds("0", *amount) { // One market's gain gives another one no room.
+				amount = new("0")
+			}
 			*sum = status.AddAmounts(cmp.Or(*sum, "0"), *amount)
 		}
 		losses.Overcommitted = losses.Overcommitted || l.Overcommitted

@@ -17,6 +17,10 @@
 // after a restart, as far back as the ledger reaches (whole_run.go). Money comes only from the status, at
 // the latest mark. The strategy's lines are in no record, and have a file of their own (indicator_lines.go).
 //
+// Only the status speaks of the present. A record is shown with its time, and with what has followed from it:
+// a request for approval with its outcome (activity_rows.go), and the latest tick with the sentence of
+// taud status. All times are in the reader's time zone (local_times.go).
+//
 // No client can delay a tick. The loop hands over a committed record without waiting, and another
 // goroutine decodes it. Memory use is bounded. The contents are rendered once a second for all
 // clients of a time zone, and only while there is one.

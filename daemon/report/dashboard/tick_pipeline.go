@@ -21,6 +21,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/loop/trace"
 	"github.com/taudaemon/taudaemon/daemon/records"
+	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
 // This file shows a tick as a pipeline, from the prices through the guards and the specs to the ledger.
@@ -63,6 +64,30 @@ type item struct {
 	Level status.Level `json:"level"`
 }
 
+// latestPipeline returns the latest tick. Its stages are a record of that time. Its sentence is that of taud
+// status, which adds what has happened since, because the tick may be a day old. The caller holds p.mu.
+func (p *Page) latestPipeline(s *report.Status, now time.Time) *pipeline {
+	latest := p.last.pipeline(p.units, now)
+	if latest == nil {
+		return nil
+	}
+	current, ok := strings.CutPrefix(s.Why, fmt.Sprintf("tick %d: ", p.last.Tick.Tick))
+	switch {
+	case ok && s.Ready():
+		latest.Says = explain.Sentences(visible(current), plain(status.UnusedSources(s.Report)))
+	case p.last.Request != nil:
+		latest.Says = explain.Sentences(latest.Says, plain(p.units.RequestOutcome(p.request.At(now.UnixMilli()))))
+	}
+	if open := requestOf(s, ""); open != nil && !open.Approved && p.last.Request != nil {
+		latest.Stages[decisionStage].Result = "Waits for you"
+		latest.Stages[decisionStage].Level = status.LevelAsk
+	}
+	return latest
+}
+
+// decisionStage is the index of the decision in pipeline.Stages.
+const decisionStage = 5
+
 // pipeline returns the tick's stages, with times in the zone of now. It returns nil without a tick.
 func (t *recordedTick) pipeline(u explain.Units, now time.Time) *pipeline {
 	if t.Tick == nil {
@@ -84,7 +109,7 @@ func (t *recordedTick) pipeline(u explain.Units, now time.Time) *pipeline {
 	}
 	return &pipeline{
 		Record: t.seq,
-		When:   fmt.Sprintf("%s, tick %d", status.Clock(at, now), t.Tick.Tick),
+		When:   explain.WithDetail(fmt.Sprintf("%s, tick %d", status.Clock(at, now), t.Tick.Tick), status.Age(at, now)),
 		Says:   plain(u.TickWithLosses(t.Tick, losses.NotBuying).Text()),
 		Rules:  t.rules(),
 		Stages: []stage{
@@ -112,7 +137,7 @@ func (t *recordedTick) prices(u explain.Units) stage {
 
 func (t *recordedTick) guards(u explain.Units) stage {
 	f := t.Facts
-	s := stage{Name: "Guards", Result: "All clear"}
+	s := stage{Name: "Guards", Result: "All passed"}
 	// add lists a guard that has passed with the text, or that blocks buys at that level.
 	add := func(name string, passed bool, text string, level status.Level, block reason.Code) {
 		if passed {
@@ -125,7 +150,7 @@ func (t *recordedTick) guards(u explain.Units) stage {
 			s.Level = level
 		}
 	}
-	add("Freshness", f.Fresh.OK, fmt.Sprintf("%d of %d agree", f.Fresh.Quorum, len(t.Obs.Quotes)),
+	add("Freshness", f.Fresh.OK, fmt.Sprintf("%d of %d agreed", f.Fresh.Quorum, len(t.Obs.Quotes)),
 		status.LevelBad, reason.StalePrices)
 	profit := item{"Profit", "none to take", status.LevelIdle} // it never blocks a buy
 	if f.Profit.OK {
@@ -270,8 +295,7 @@ func (t *recordedTick) decision() stage {
 	case t.Act != nil:
 		s.Result = "Burn"
 	case t.Request != nil && !t.Request.Approved:
-		s.Result = "Waits for you"
-		s.Level = status.LevelAsk
+		s.Result = "Asked you"
 	case explain.Refusal(t.Tick) != "":
 		s.Result = "No buy"
 	}

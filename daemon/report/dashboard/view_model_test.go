@@ -73,3 +73,43 @@ func TestBarsNeverExceedTheirLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestOneMarketsGainDoesNotHideTheLossOfAnother(t *testing.T) {
+	loser, winner := holding(0), holding(0)
+	loser.Report.Losses.LostInTotal = "54.95"
+	winner.Report.Losses.LostInTotal = "-90.66"
+	const want = "54.95 of 200 USD used"
+	if got := moneyOf(new(report.Summarize([]report.Status{loser, winner})), noon).Bars[1].Text; got != want {
+		t.Errorf("want %q, got %q", want, got)
+	}
+}
+
+func TestOverviewNamesFailedSources(t *testing.T) {
+	s := holding(0)
+	s.Sources = []report.Source{{Name: "kraken", OK: true}, {Name: "pyth"}, {Name: "coinbase"}}
+	const want = "No usable price from pyth and coinbase."
+	if got := rowOf("", &report.Summarize([]report.Status{s}).Agents[0], noon).Note; got != want {
+		t.Errorf("want %q, got %q", want, got)
+	}
+}
+
+func TestTimesAreInTheZoneOfTheReader(t *testing.T) {
+	berlin, err := time.LoadLocation("Europe/Berlin")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]string{
+		"by 11:53:04 UTC, or 00:00 UTC.":        "by 12:53:04 CET, or 01:00 CET.",
+		"until 23:30 UTC on 2 Mar":              "until 00:30 CET on 3 Mar",
+		"since 1 Jul 12:47 UTC: no reply":       "since 1 Jul 14:47 CEST: no reply",
+		"before 2 Mar 23:00:05 UTC":             "before 3 Mar 00:00:05 CET",
+		"until 2025-12-31 23:15 UTC":            "until 2026-01-01 00:15 CET",
+		"from 2025-07-01 10:00:00 UTC":          "from 2025-07-01 12:00:00 CEST",
+		"“ruling at 14:00 UTC” until 14:00 UTC": "“ruling at 14:00 UTC” until 15:00 CET",
+		"at 99:99 UTC":                          "at 99:99 UTC",
+	} {
+		if got := localTimes(text, noon.In(berlin)); got != want {
+			t.Errorf("want %q, got %q", want, got)
+		}
+	}
+}

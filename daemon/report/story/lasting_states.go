@@ -62,6 +62,7 @@ func (t *teller) takeTick(rec *records.Record) error {
 	if err != nil {
 		return err
 	}
+	t.followRequest(t.request.AfterTick(tick))
 	t.tick = tick.Tick
 	t.silent = tick.Facts.WantWhy == reason.StrategySilent
 	t.story.Price = cmp.Or(tick.Facts.Price, t.story.Price)
@@ -70,9 +71,9 @@ func (t *teller) takeTick(rec *records.Record) error {
 	if err := t.beginStates(tick); err != nil {
 		return err
 	}
-	if r := tick.Request; r != nil && r.ID != t.request {
-		t.request = r.ID
-		t.tell(Entry{Kind: Approval, Code: "requested", Message: explain.Sentences(t.units.Request(r))})
+	if next, ok := t.request.Next(tick); ok {
+		t.request = next
+		t.tell(Entry{Kind: Approval, Code: "requested", Message: explain.Sentences(t.units.Request(tick.Request))})
 	}
 	return nil
 }

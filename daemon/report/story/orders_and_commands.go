@@ -105,6 +105,7 @@ func (t *teller) takeCommand(rec *records.Record, before *earlier) error {
 	if e := t.command(&c.Command, before); e.Kind != "" {
 		t.tell(e)
 	}
+	t.followRequest(t.request.AfterCommand(t.ms, &c.Command))
 	switch gone := before.held - t.books().Position.Qty; {
 	case c.KeepsCoins():
 		t.tell(Entry{Kind: WrittenOff, Message: t.units.Kept(c.WriteOff, "")})
@@ -112,6 +113,27 @@ func (t *teller) takeCommand(rec *records.Record, before *earlier) error {
 		t.tell(Entry{Kind: WrittenOff, Message: t.units.WroteOff(gone)})
 	}
 	return nil
+}
+
+// followRequest takes the next status of the request for approval, and tells of a lapse. A denial and a buy have
+// entries of their own.
+func (t *teller) followRequest(next explain.RequestOutcome) {
+	lapsed := t.request.Open() && next.End == explain.RequestLapsed
+	t.request = next
+	if !lapsed || next.EndMS < t.period.SinceMS {
+		return
+	}
+	cause := next.Cause
+	next.Cause = "" // It may quote an exchange.
+	t.tell(Entry{Kind: Approval, Code: "lapsed", Message: t.units.RequestOutcome(next), Detail: cause})
+}
+
+// expireRequest tells of a request that has expired by the Unix time ms, at the time of its expiry.
+func (t *teller) expireRequest(ms int64) {
+	if next := t.request.At(ms); next.End != t.request.End {
+		t.ms = next.EndMS
+		t.followRequest(next)
+	}
 }
 
 // command returns the entry of a command record. It is zero for a record that only prepares the next one.

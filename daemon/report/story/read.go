@@ -86,8 +86,8 @@ type teller struct {
 	silent bool
 	// flatten is true while the operator orders the position closed.
 	flatten bool
-	// request is the ID of the last request for approval.
-	request string
+	// request is the last request for approval.
+	request explain.RequestOutcome
 	states  states
 }
 
@@ -126,6 +126,7 @@ func (t *teller) take(rec *records.Record) error {
 		t.story.FromMS = cmp.Or(t.story.FromMS, rec.MS)
 		t.story.Records++
 	}
+	t.expireRequest(rec.MS)
 	t.ms = rec.MS
 	previous := t.boot
 	if boot := rec.Boot(); boot != nil && boot != t.boot {
@@ -145,12 +146,14 @@ func (t *teller) take(rec *records.Record) error {
 	case ledger.KindTick:
 		err = t.takeTick(rec)
 	case ledger.KindBoot:
+		t.followRequest(t.request.AfterRestart(rec.MS))
 		t.takeBoot(previous)
 	case ledger.KindOutcome:
 		err = t.takeOutcome(rec, &before)
 	case ledger.KindCommand:
 		err = t.takeCommand(rec, &before)
 	case ledger.KindShutdown:
+		t.followRequest(t.request.AfterRestart(rec.MS))
 		err = t.takeShutdown(rec)
 	}
 	t.settle(&before)
@@ -188,6 +191,7 @@ func (t *teller) finish(endMS int64) *Story {
 	if !t.begun {
 		t.begin()
 	}
+	t.expireRequest(endMS)
 	s := &t.story
 	books := t.books()
 	s.ToMS = max(endMS, t.lastMS)
