@@ -64,7 +64,10 @@ func (b *book) summary(units explain.Units, d *DataSummary) (*Summary, error) {
 		b.history.end(m.add(b.last.equity, s.Burned), results)
 		s.history = b.history
 	}
-	s.Trades = slices.DeleteFunc(rows, func(t trades.Trade) bool { return t.Status != trades.Closed })
+	for i := range rows {
+		s.NetParts.Realized = m.add(s.NetParts.Realized, rows[i].Net)
+	}
+	s.setRows(rows)
 	s.Exits = exits(s.Trades)
 	for _, e := range s.Exits {
 		s.Won += e.Won
@@ -76,6 +79,11 @@ func (b *book) summary(units explain.Units, d *DataSummary) (*Summary, error) {
 		Costs: totals.Costs,
 		Net:   net,
 	}
+	s.lastPrice = b.last.price
+	parts := &s.NetParts
+	parts.Unrealized = m.sub(m.sub(s.EquityEnd, b.last.cash), b.last.position.Cost)
+	parts.MissingRecords = -totals.MissingPnL
+	parts.BeforePeriod = m.sub(net, m.add(m.add(parts.Realized, parts.Unrealized), parts.MissingRecords))
 	if b.ticks > 0 {
 		s.ExposureBps = int64(b.held * 10_000 / b.ticks)
 	}

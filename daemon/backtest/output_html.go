@@ -39,6 +39,11 @@ const reportColumns = 1 << 17
 // Report writes the result of [Run] or [FromLedger] as one HTML page that needs no network and no other file. Equal
 // runs give equal pages.
 func Report(w io.Writer, name string, s *Summary) error {
+	if len(s.Markets) == 1 { // Its own report has the candles too, but not what the sum has left out.
+		only := *s.Markets[0].Summary
+		only.Notes = s.Notes
+		s = &only
+	}
 	if len(s.Curve) == 0 {
 		return fmt.Errorf("report of %s: the run has no candle to show", name)
 	}
@@ -46,14 +51,13 @@ func Report(w io.Writer, name string, s *Summary) error {
 		"percent": percent, "share": share, "amount": amount, "change": change, "tone": tone, "heat": heat,
 		"money": s.money, "gain": s.gain, "clock": s.clock,
 		"describeCosts": s.describeCosts, "meaning": explain.Meaning,
-		"price":       func(t trades.Trade, v fixed.Value) string { return s.runOf(&t).price(v) },
-		"held":        func(t trades.Trade) string { return s.runOf(&t).held(t) },
+		"price": func(t *sale, v fixed.Value) string { return s.runOf(&t.Trade).price(v) },
+		"held":  func(t *sale) string { return s.runOf(&t.Trade).held(t) },
+		"sales": s.sales, "terms": s.terms, "describeTested": s.describeTested, "dataNotes": s.dataNotes,
 		"marketTable": s.marketTable, "describeMarkets": s.describeMarkets,
 		"span": span, "withSetting": withSetting, "pushed": func() bool { return s.pushed },
 		"comparisons": s.comparisons,
 		"exit":        trades.ExitLabel,
-		"ordinal":     func(i int) int { return i + 1 },
-		"costs":       func(t trades.Trade) string { return s.money(t.Gross - t.Net) },
 	}).Parse(reportPage)
 	if err != nil {
 		return err
@@ -76,13 +80,10 @@ func Report(w io.Writer, name string, s *Summary) error {
 		Style                                   template.CSS
 		Charts                                  template.HTML
 		Script                                  template.JS
-		HasEntryWhy, HasExitWhy                 bool
 	}{
 		s, name, s.headline(), s.describeData() + "; measured from " + s.describePeriod(),
 		chart.Policy(style, script), data, s.tiles(), append(s.budgetFigures(), s.otherFigures()...),
 		s.years(), template.CSS(style), template.HTML(panes), template.JS(script),
-		slices.ContainsFunc(s.Trades, func(t trades.Trade) bool { return t.EntryWhy != "" }),
-		slices.ContainsFunc(s.Trades, func(t trades.Trade) bool { return t.ExitWhy != "" }),
 	})
 }
 
@@ -178,14 +179,14 @@ func (s *Summary) chart() *chart.Chart {
 
 // held formats a trade's duration. A trade within one candle is shown as less than the candle's
 // length.
-func (s *Summary) held(t trades.Trade) string {
+func (s *Summary) held(t *sale) string {
 	if t.EntryMS == 0 {
 		return "unknown"
 	}
-	if t.ExitMS == t.EntryMS && s.Data.SpacingMS > 0 {
+	if t.UntilMS <= t.EntryMS && s.Data.SpacingMS > 0 {
 		return "< " + span(s.Data.SpacingMS)
 	}
-	return span(t.ExitMS - t.EntryMS)
+	return span(t.UntilMS - t.EntryMS)
 }
 
 // pack returns the chart's JSON, gzipped and in URL-safe base64, as report.js unpacks it.

@@ -103,6 +103,9 @@ func rows(w io.Writer) func(name, format string, args ...any) {
 
 func (s *Summary) printRun(w io.Writer) {
 	row := rows(w)
+	for i, line := range s.describeTested() {
+		row(first(i, "tested"), "%s", terminal.Line(line))
+	}
 	data := s.describeMarkets()
 	if s.Markets == nil {
 		data = []string{s.describeData()}
@@ -110,8 +113,8 @@ func (s *Summary) printRun(w io.Writer) {
 	for i, n := range data {
 		row(first(i, "data"), "%s", n)
 	}
-	if len(s.Data.Notes) > 0 {
-		row("", "%s", strings.Join(s.Data.Notes, "; "))
+	if notes := s.dataNotes(); len(notes) > 0 {
+		row("", "%s", strings.Join(notes, "; "))
 	}
 	if s.FreshTicks < s.Ticks || s.QuarantinedTicks > 0 {
 		row("time", "%s with fresh prices, %s in quarantine",
@@ -142,7 +145,6 @@ func (s *Summary) printRun(w io.Writer) {
 
 func (s *Summary) printFigures(w io.Writer) {
 	row := rows(w)
-	st := s.Statistics
 	if s.Ended != "" {
 		row("ended early", "%s; use --release-after to continue", s.Ended)
 	}
@@ -167,6 +169,11 @@ func (s *Summary) printFigures(w io.Writer) {
 	}
 	row("costs", "%s", s.describeCosts())
 	row("net", "%s, from %s before costs", s.gain(s.PnL.Net), s.gain(s.PnL.Gross))
+	if terms := s.terms(); len(terms) > 1 {
+		for _, t := range terms {
+			row("", "%s %s", s.gain(t.Amount), t.Name)
+		}
+	}
 	if s.Burned != 0 {
 		row("burned", "%s", s.money(s.Burned))
 	}
@@ -177,12 +184,9 @@ func (s *Summary) printFigures(w io.Writer) {
 		row(f.Name, "%s", f.Value)
 		if f.Name == "return" {
 			for _, warning := range s.Warnings {
-				row("  WARNING", "%s", warning)
+				row("  WARNING", "%s", terminal.Line(warning.String()))
 			}
 		}
-	}
-	if st.PeriodsPerYear != nil && s.Curve[len(s.Curve)-1].MS-s.Curve[0].MS < 90*dayMS {
-		row("", "annualized from less than 90 days: Sharpe and other annual figures mean little")
 	}
 }
 
@@ -319,6 +323,44 @@ func (s *Summary) describeData() string {
 	begin := s.Data.FirstMS - s.Data.SpacingMS
 	end := s.Data.LastMS - s.Data.SpacingMS
 	return fmt.Sprintf("%s %s, %s to %s UTC", explain.Count(s.Data.Rows), kind, s.clock(begin), s.clock(end))
+}
+
+// dataNotes returns the notes on the data. Those of an agent's ledger are among the warnings already.
+func (s *Summary) dataNotes() []string {
+	if s.Agent != "" {
+		return nil
+	}
+	return s.Data.Notes
+}
+
+// describeTested returns a line for each market of a backtest, with its data, and its strategy's command and
+// variables.
+func (s *Summary) describeTested() (lines []string) {
+	for _, m := range s.Markets {
+		for _, line := range m.describeTested() {
+			lines = append(lines, m.Name+": "+line)
+		}
+	}
+	if s.Markets != nil || s.Data.Files == nil {
+		return lines
+	}
+	const listed = 3
+	files := s.Data.Files
+	text := strings.Join(files[:min(listed, len(files))], ", ")
+	if len(files) > listed {
+		text += fmt.Sprintf(" and %d more", len(files)-listed)
+	}
+	if s.units.Quote != "" {
+		text = s.units.Base + "/" + s.units.Quote + " on " + text
+	}
+	for _, set := range s.Settings {
+		if name, ok := strings.CutPrefix(set.Path, envPath); ok {
+			text += ", " + strings.TrimSuffix(name, envPathEnd) + "=" + set.Value
+		} else if set.Path == programPath {
+			text += ", with " + set.Value
+		}
+	}
+	return []string{text}
 }
 
 func (s *Summary) describePeriod() string {

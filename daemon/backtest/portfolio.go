@@ -90,6 +90,7 @@ func addTotals(markets []Market, idle fixed.Value) (*Summary, error) {
 		s.PnL.Slippage = m.add(s.PnL.Slippage, of.PnL.Slippage)
 		s.PnL.Gas = m.add(s.PnL.Gas, of.PnL.Gas)
 		s.PnL.Net = m.add(s.PnL.Net, of.PnL.Net)
+		s.NetParts.add(of.NetParts, &m)
 		s.BuyAndHold.Net += of.BuyAndHold.Net
 		s.ExposureBps += of.ExposureBps
 		s.addCounts(of.Summary)
@@ -166,14 +167,11 @@ func (s *Summary) addCounts(of *Summary) {
 // mergeTrades lists the markets' trades in the order of their exits, and their warnings with the
 // numbers that the trades have in that list.
 func (s *Summary) mergeTrades() {
-	s.Trades = []trades.Trade{}
-	for _, m := range s.Markets {
-		for _, t := range m.Trades {
-			t.Agent = m.Name
-			s.Trades = append(s.Trades, t)
-		}
+	rows := []trades.Trade{}
+	for _, t := range s.lists("").Rows() {
+		rows = append(rows, *t)
 	}
-	slices.SortStableFunc(s.Trades, byExit)
+	s.setRows(rows)
 	s.Exits = exits(s.Trades)
 	numbers := map[string][]int{}
 	for i := range s.Trades {
@@ -191,8 +189,6 @@ func (s *Summary) mergeTrades() {
 		}
 	}
 }
-
-func byExit(a, b trades.Trade) int { return cmp.Compare(a.ExitMS, b.ExitMS) }
 
 // realizedBy returns what the markets realized, as one row for each time. So the order of the markets
 // does not decide whether a loss came before a simultaneous gain.

@@ -2,7 +2,12 @@ package backtest
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
+
+	"k8s.io/utils/ptr"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
@@ -15,7 +20,34 @@ type Setting struct {
 	Value string `json:"value"`
 }
 
-// settings returns the sizing, costs and limits of c, including defaults. A limit that is off is
+// The paths of the strategy's command, and around the name of one of its variables.
+const (
+	programPath = "program"
+	envPath     = "strategy.program.env["
+	envPathEnd  = "].value"
+)
+
+var (
+	secretName = regexp.MustCompile(
+		`(?i)key|token|secret|pass|auth|cred|private|mnemonic|cookie|account|(^|_)(pw|pwd|pin|user|login)($|_)`)
+	// plainValue matches numbers, durations, short words and markets, and lists of up to eight of those.
+	plainValue = regexp.MustCompile(`^((-?\d{0,8}\.?\d{1,8}([a-z%]{1,2}|e-?\d\d?)?|` +
+		`[A-Za-z][a-z_/-]{0,15}|[A-Z_/-]{1,16}|[A-Za-z]{1,4}\d{1,3})(,|$)){0,8}$`)
+)
+
+// shownValue returns a variable's value if it is plainly a parameter, or names a file in the strategy's folder dir.
+// It hides any other value, because people share reports, and a variable may hold an API key.
+func shownValue(name, value, dir string) string {
+	const longestNumber = 9 // A longer one may be an account's number.
+	_, err := os.Stat(filepath.Join(dir, value))
+	isLongNumber := len(value) > longestNumber && strings.Trim(value, "0123456789") == ""
+	if secretName.MatchString(name) || isLongNumber || err != nil && !plainValue.MatchString(value) {
+		return "(hidden)"
+	}
+	return value
+}
+
+// settings returns the market, strategy, sizing, costs and limits of c, including defaults. A limit that is off is
 // left out. So is the strategy's URL, which may hold a credential.
 func settings(c *config.Config) (all []Setting) {
 	always := func(path string, value any) { all = append(all, Setting{path, fmt.Sprint(value)}) }
@@ -25,7 +57,26 @@ func settings(c *config.Config) (all []Setting) {
 		}
 	}
 	p := &c.Params
-	ifSet("program", strings.Join(c.Strategy.Exec, " "))
+	spec := &c.Resource.Spec
+	ifSet("market", spec.Market)
+	ifSet("tick.interval", spec.Tick.Interval)
+	ifSet(programPath, strings.Join(c.Strategy.Exec, " "))
+	for _, assignment := range c.Strategy.Env {
+		name, value, _ := strings.Cut(assignment, "=")
+		always(envPath+name+envPathEnd, shownValue(name, value, c.Strategy.Dir))
+	}
+	if signal := spec.Strategy.Signal; signal != nil {
+		const at = "strategy.signal."
+		ifSet(at+"bandWindow", signal.BandWindow)
+		ifSet(at+"bandBps", ptr.Deref(signal.BandBps, 0))
+		ifSet(at+"targetBps", ptr.Deref(signal.TargetBps, 0))
+		ifSet(at+"trendWindow", ptr.Deref(signal.TrendWindow, 0))
+		ifSet(at+"volumeWindow", signal.VolumeWindow)
+		ifSet(at+"minVolume", signal.MinVolume)
+	} else {
+		ifSet("strategy.history", c.Strategy.History)
+		ifSet("strategy.every", c.Strategy.Every)
+	}
 	always("economics.capital", p.Capital)
 	ifSet("economics.tradeQuantity", p.TradeQty)
 	ifSet("economics.tradeShareBps", p.TradeShareBps)
@@ -61,7 +112,7 @@ func settings(c *config.Config) (all []Setting) {
 	if c.Spans.MaxHoldingTime == "" && p.Risk.MaxPositionTicks != agentspec.NoHoldingLimit {
 		always("risk.maxPositionTicks", p.Risk.MaxPositionTicks)
 	}
-	for _, r := range c.Resource.Spec.Risk.Rules {
+	for _, r := range spec.Risk.Rules {
 		path := "risk.rules[" + r.Name + "]"
 		ifSet(path+".when", r.When)
 		ifSet(path+".for", r.For)

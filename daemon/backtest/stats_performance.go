@@ -2,6 +2,7 @@ package backtest
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -88,7 +89,12 @@ func (s *Summary) Measure() {
 	st.PeriodsPerYear = defined(daily.perYear())
 	st.Sharpe = daily.sharpe()
 	st.Sortino = daily.sortino()
+	if last.MS-s.Curve[0].MS < 90*dayMS && !slices.Contains(s.Notes, shortPeriod) {
+		s.Notes = append(s.Notes, shortPeriod)
+	}
 }
+
+const shortPeriod = "annualized from less than 90 days: Sharpe and other annual figures mean little"
 
 func (st *Statistics) measureTrades(closed []trades.Trade) {
 	var won, profit, loss, sum float64

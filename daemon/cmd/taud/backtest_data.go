@@ -180,6 +180,9 @@ func (all recordings) load(m *testedMarket, from, to time.Time) error {
 	})
 	own := all.find(m.name())
 	own.market = string(m.Config.Resource.Spec.Market) // --set may have changed it
+	for _, file := range own.files {
+		m.files = append(m.files, filepath.Base(file))
+	}
 	loaded := map[string]*backtest.Data{}
 	for i := range m.candidates {
 		c := m.candidates[i].Config

@@ -87,7 +87,12 @@ func summaryOf(
 	if period.UntilMS == 0 {
 		price = currentPrice(ctx, a, agents, dir)
 	}
-	return backtest.FromPeriod(ctx, dir, period, price)
+	s, err := backtest.FromPeriod(ctx, dir, period, price)
+	if err != nil {
+		return nil, err
+	}
+	s.Warnings = append(s.Warnings, flagWarnings(a)...)
+	return s, nil
 }
 
 // currentPrice returns the price at which the status values the position of a ledger, or 0 if no

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"iter"
 	"maps"
 	"math"
 	"slices"
@@ -65,12 +66,24 @@ func (p *Portfolio) merged() (all *List, of []*List) {
 		}
 	}
 	slices.SortStableFunc(rows, func(x, y row) int { return cmp.Compare(x.ended, y.ended) })
-	all = &List{}
+	all = &List{Rows: slices.Grow([]Trade(nil), len(rows))}
 	for _, r := range rows {
 		all.Rows = append(all.Rows, *r.trade)
 		of = append(of, r.of)
 	}
 	return all, of
+}
+
+// Rows yields the rows of all agents in the order of the table and the CSV, each with its agent.
+func (p *Portfolio) Rows() iter.Seq2[*List, *Trade] {
+	return func(yield func(*List, *Trade) bool) {
+		all, of := p.merged()
+		for i, l := range of {
+			if !yield(l, &all.Rows[i]) {
+				return
+			}
+		}
+	}
 }
 
 // market returns BASE/QUOTE, or the agent's name if its ledger names no market.

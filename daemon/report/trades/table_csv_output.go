@@ -44,9 +44,8 @@ func (p *Portfolio) WriteCSV(out, warn io.Writer) error {
 		"proceeds", "fees", "base_fees", "gas", "pnl", "burned", "exit_reason", "buy_orders", "sell_orders", "agent",
 		"mode", "note", "entry_tick", "entry_why", "exit_why", "joined", "left", "written_off",
 	}}
-	all, of := p.merged()
-	for i, l := range of {
-		for sale := range all.Rows[i].Sales() {
+	for l, t := range p.Rows() {
+		for sale := range t.Sales() {
 			records = append(records, l.record(&sale))
 		}
 	}

@@ -21,7 +21,11 @@ import (
 const DefaultManifest = "agent.yaml"
 
 // AgentFlags name an agent's manifest, and hold the settings of this machine.
-type AgentFlags struct{ state.Selector }
+type AgentFlags struct {
+	state.Selector
+	// Warnings name the variables that look like those of a flag, but have no effect.
+	Warnings []string
+}
 
 // flagGroup declares some of the flags.
 type flagGroup func(*AgentFlags, *pflag.FlagSet)
@@ -98,7 +102,8 @@ func (a *AgentFlags) AddTo(c *cobra.Command, more ...flagGroup) {
 	})
 	c.Flags().AddFlagSet(flags)
 	c.PreRunE = func(*cobra.Command, []string) (err error) {
-		for _, warning := range misspeltVariables(os.Environ(), variables) {
+		a.Warnings = misspeltVariables(os.Environ(), variables)
+		for _, warning := range a.Warnings {
 			fmt.Fprintln(c.ErrOrStderr(), "warning:", warning)
 		}
 		flags.VisitAll(func(f *pflag.Flag) {
