@@ -16,6 +16,15 @@ func (u Units) Waiting(below string, expires int64) string {
 	return "waiting to buy at or below " + u.Price(below) + ", until " + minute(expires)
 }
 
+// WaitExpired says that the long which waited after the newest tick t has expired by the Unix time ms, or returns
+// "". Only the next tick records that, and it may be a day away.
+func (u Units) WaitExpired(t *core.Tick, ms int64) string {
+	if w := t.Facts.Long.IfWaiting(); w.Live() && !w.Waits(ms) {
+		return Sentences("that buy signal expired at " + minute(w.Expires) + ", and nothing was bought")
+	}
+	return ""
+}
+
 // WaitEnded says why the tick's waiting long has ended without a buy.
 func (u Units) WaitEnded(t *core.Tick) string {
 	w := t.Facts.Long

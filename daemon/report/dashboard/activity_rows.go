@@ -72,6 +72,9 @@ func (p *Page) activitiesAt(now time.Time) []activity {
 		if i > 0 && row.superseded != "" {
 			row.Text = row.superseded
 		}
+		if i == 0 && row.request == nil && p.last.Tick != nil {
+			row.Text = explain.Sentences(row.Text, p.units.WaitExpired(p.last.Tick, now.UnixMilli()))
+		}
 		if row.request != nil {
 			if outcome := row.request.At(now.UnixMilli()); !outcome.Open() {
 				row.Text = p.units.RequestOutcome(outcome)

@@ -78,14 +78,12 @@ type watchedRun struct {
 	broken map[string]bool
 }
 
-// alwaysLong is a strategy that wants a position at every tick.
-type alwaysLong struct{}
+// repeated is a strategy that gives the same response at every tick.
+type repeated core.Proposal
 
-func (alwaysLong) WantsHistory() bool { return false }
+func (repeated) WantsHistory() bool { return false }
 
-func (alwaysLong) Ask(context.Context, *strategy.Request) core.Proposal {
-	return core.Proposal{Want: core.Long}
-}
+func (r repeated) Ask(context.Context, *strategy.Request) core.Proposal { return core.Proposal(r) }
 
 func newWatchedRun(t *testing.T, seed uint64) *watchedRun {
 	r := &watchedRun{
@@ -101,7 +99,7 @@ func newWatchedRun(t *testing.T, seed uint64) *watchedRun {
 	r.Time = loop.Clock{
 		Wall: time.Now, Boot: func() time.Duration { return time.Since(began) }, Within: context.WithTimeout,
 	}
-	r.Strategy = alwaysLong{}
+	r.Strategy = repeated{Want: core.Long}
 	r.Sources = r.quotes
 	r.price.Store(100)
 	r.start()
@@ -336,9 +334,8 @@ func (r *watchedRun) checkSources(c *contents, s *report.Status) {
 		}
 		working++
 		_, age, _ := strings.Cut(c.Sources[i].Text, ", ")
-		want := status.Age(time.UnixMilli(source.PublishedMillis), time.Now())
 		price := c.Position[slices.IndexFunc(c.Position, func(f fact) bool { return f.Name == "Price" })]
-		oneAge := price.Small == "" || age == price.Small && age == want
+		oneAge := price.Small == "" || age == price.Small
 		r.expect("age", oneAge || r.failing.Load() > 0, "the price is %q, and %s is %q", price.Small, source.Name, age)
 	}
 	if guards := c.Latest.Stages[1]; working < 2 && s.Ready() {

@@ -7,8 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
@@ -92,5 +94,23 @@ func TestDepositIsNotDrawnAsAGain(t *testing.T) {
 	points, _, _ := p.past(noon)
 	if points[0].equity.String() != "5000" || points[len(points)-1].equity.String() != "4999.8" {
 		t.Errorf("want a curve from 5000 to 4999.8, got %v", points)
+	}
+}
+
+func TestWaitingLongSaysThatItHasExpiredBeforeTheNextTick(t *testing.T) {
+	a := agenttest.New(t, "tick: {interval: 1h}", "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
+	a.Strategy = repeated{Want: core.Long, Below: 90 * fixed.One, ValidMS: 60_000}
+	a.Start()
+	a.Tick(1)
+	p := New(Options{LedgerDir: a.Dir})
+	p.catchUp(t.Context(), uint64(len(a.Records())))
+	for _, expired := range []bool{false, true} {
+		const want = "That buy signal expired at 2023-11-14 22:14 UTC, and nothing was bought."
+		row := p.activitiesAt(a.Clock.Now())[0].Text
+		decision := a.Report(v1alpha1.PhaseRunning).Decision
+		if strings.Contains(row, want) != expired || strings.Contains(decision, want) != expired {
+			t.Errorf("want an expiry: %t, got %q and %q", expired, row, decision)
+		}
+		a.Idle(time.Minute)
 	}
 }
