@@ -6,7 +6,7 @@ package controlcmd
 // Name is the name of a control command, or empty for none.
 type Name string
 
-// The control commands. daemon/core/control_commands.go implements their effects.
+// The control commands. transitions.go has their effect in each state.
 const (
 	// Pause blocks buys.
 	Pause Name = "pause"

@@ -20,7 +20,7 @@ type ControlRequest struct {
 	Serial  int64
 	Control controlcmd.Name
 	// Argument is the reason for a halt, the comma-separated incidents that a resume ends, a
-	// controlcmd.Reduction or a controlcmd.Position.
+	// controlcmd.Reduction, a controlcmd.Position, or controlcmd.UnlessHalted for a flatten.
 	Argument string
 }
 
@@ -66,6 +66,20 @@ func CheckSerial(serial, last int64, now time.Time) error {
 			"which is more than a day ahead", serial)
 	}
 	return nil
+}
+
+// HaltState returns the column of a halted daemon in the table of control commands. It returns
+// controlcmd.Trading if the daemon is not halted, or if its report does not describe the halt.
+func (r *Report) HaltState() controlcmd.State {
+	switch {
+	case r.Phase != PhaseHalted || r.Halt == nil:
+		return controlcmd.Trading
+	case r.Halt.EndsWith != HaltEndsWithResume:
+		return controlcmd.Faulted
+	case r.Halt.By == HaltByUser:
+		return controlcmd.Halted
+	}
+	return controlcmd.HaltedItself
 }
 
 // ControlReport is the effect of the control commands on a daemon.

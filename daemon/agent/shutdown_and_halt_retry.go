@@ -226,7 +226,7 @@ func (d *daemon) halted(ctx context.Context, l *loop.Loop, halt *loop.HaltError)
 	case ordered:
 		end = v1alpha1.HaltEndsWithOperator
 	case l != nil && halt.Reason == fault.HaltOrdered:
-		h.Released = d.inbox.Released
+		h.Released = d.inbox.Waiting
 		h.Delivers = l.Delivers
 		end = v1alpha1.HaltEndsWithResume
 	default:

@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/controlcmd"
 )
 
-// This file holds the complete rule for the four control commands with which a user stops an agent.
+// This file applies the four control commands with which a user stops and resumes an agent.
 //
 //	         buys  sells
 //	pause    no    by stops and strategy
@@ -16,8 +16,9 @@ import (
 //	halt     no    no; the exchange stop stays
 //	resume   yes
 //
-// Each of the first three replaces the one before, begins a new incident, and latches: it lasts
-// across restarts, edits and upgrades, until a resume names that incident.
+// Each of the first three begins a new incident, and latches: it lasts across restarts, edits and
+// upgrades, until a resume names that incident. The table in package controlcmd decides which
+// command ends a halt. A pause during a halt is latched too, and one resume ends both.
 //
 // A daemon pauses itself if the venue has an agent's order that the ledger lacked, and halts itself if
 // its position may be wrong. Only a resume ends that halt, because only a resume confirms the books.
@@ -57,26 +58,38 @@ func (c *Command) Names(incident string) bool {
 	return incident != "" && slices.Contains(strings.Split(c.Incidents, ","), incident)
 }
 
+// ControlState returns the agent's column in the table of control commands.
+func (s *State) ControlState() controlcmd.State {
+	switch {
+	case s.Halted != "" && s.Latch.ManualHalt:
+		return controlcmd.Halted
+	case s.Halted != "":
+		return controlcmd.HaltedItself
+	case s.Latch.Flattened:
+		return controlcmd.Flattening
+	case s.Latch.Paused:
+		return controlcmd.Paused
+	}
+	return controlcmd.Trading
+}
+
 // applyControl applies the control command in c, if there is one.
 func (s *State) applyControl(c *Command) {
 	s.Latch.Serial = max(s.Latch.Serial, c.Serial)
+	transition := s.ControlState().Apply(c.Control, "")
 	switch {
 	case c.Control == controlcmd.Resume && c.Names(s.Incident()):
 		s.Latch.Paused = false
 		s.Latch.Unrecorded = ""
 		s.Latch.ManualSale = false
 		s.Latch.Flattened = false
-		s.Latch.ManualHalt = false
-		s.Halted = ""
+		s.endHaltAfter(transition)
 	case c.Control == controlcmd.Pause || c.Control == controlcmd.Flatten || c.KeepsCoins():
 		s.Latch.Incidents++
 		s.Latch.Paused = c.Control == controlcmd.Pause
 		s.Latch.Flattened = c.Control != controlcmd.Pause
 		s.Refusals = Refusals{} // the user may have removed the cause
-		if s.Latch.ManualHalt {
-			s.Latch.ManualHalt = false
-			s.Halted = ""
-		}
+		s.endHaltAfter(transition)
 	case c.Control == controlcmd.Reduce && c.KeepShare > 0:
 		s.Strategy.ScaleOut.ask(c.KeepShare)
 	case c.Unrecorded && c.Halt == "":
@@ -87,10 +100,18 @@ func (s *State) applyControl(c *Command) {
 		s.haltItself(c.Halt)
 	case c.Control == controlcmd.Halt && c.Halt != "":
 		s.Latch.Incidents++
-		if s.Halted == "" || s.Latch.ManualHalt {
+		if transition.To == controlcmd.Halted {
 			s.Latch.ManualHalt = true
 			s.Halted = c.Halt
 		}
+	}
+}
+
+// endHaltAfter ends the halt if the transition does.
+func (s *State) endHaltAfter(t controlcmd.Transition) {
+	if t.EndsHalt() {
+		s.Latch.ManualHalt = false
+		s.Halted = ""
 	}
 }
 

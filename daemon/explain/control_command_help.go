@@ -15,13 +15,15 @@ type ControlHelp struct {
 var ControlCommands = []ControlHelp{
 	{
 		Control: controlcmd.Pause, Short: "Buy nothing until resume; stops and the strategy still sell",
-		Long: "Buy nothing until resume, even after a restart. Stops and the strategy still sell.",
+		Long: "Buy nothing until resume, even after a restart. Stops and the strategy still sell.\n" +
+			"A halted agent stays halted, and one resume then ends both the halt and the pause.",
 	},
 	{
 		Control: controlcmd.Flatten, Short: "Sell the position now, and buy nothing until resume",
 		Long: "Sell the position now, and buy nothing until resume, even after a restart.\n" +
 			"The command fails if coins or an open order remain after the next tick.\n" +
 			"The daemon then keeps trying to sell.\n\n" +
+			"A flatten of one agent ends a user's halt. A flatten of several agents skips each halted one.\n\n" +
 			"With --keep-coins, nothing is sold. The agent cancels its stop order, and writes the position off at\n" +
 			"the current bid, but never at a profit. A loss counts against the loss limits. Use it to keep the\n" +
 			"coins, or after you have sold them manually. It applies only to the position that is held now.",
@@ -29,7 +31,7 @@ var ControlCommands = []ControlHelp{
 	{
 		Control: controlcmd.Halt,
 		Short:   "Neither buy nor sell until resume; only a stop order at the exchange can sell",
-		Long: "Neither buy nor sell, even after a restart, until you run resume, pause or flatten.\n" +
+		Long: "Neither buy nor sell, even after a restart, until you resume, or flatten this agent alone.\n" +
 			"Orders that are already under way are settled. The position is KEPT, and the daemon no longer\n" +
 			"checks its stops. Only a stop order at the exchange, if there is one, can still sell it.",
 		Flag: "reason", Default: controlcmd.NoReason,

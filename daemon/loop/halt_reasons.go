@@ -98,8 +98,8 @@ func (l *Loop) exitIfLedgerFailed(err error) error {
 // is the ledger's last boot record, or nil.
 func CheckLedger(c *config.Config, last *core.Boot, s *core.State) error {
 	err := cmp.Or(checkMarket(c.Venue.Market(), last), checkSecret(c, last, s))
-	if why := command.HaltAfterQueue(c.Paths.StateDir, s.Halted); err == nil && why != "" {
-		return haltOf(s, why)
+	if next := command.AfterQueue(c.Paths.StateDir, *s); err == nil && next.Halted != "" {
+		return haltOf(&next, next.Halted)
 	}
 	return err
 }

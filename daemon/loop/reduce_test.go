@@ -94,7 +94,7 @@ func TestReduceEndsNoHalt(t *testing.T) {
 	a.send("long")
 	request(a.Agent, a.data, command.Request{Control: controlcmd.Halt, Argument: "audit"})
 	given := request(a.Agent, a.data, keeping(a.Agent, 50))
-	if got := command.HaltAfterQueue(a.data, ""); got != "audit" {
+	if got := command.AfterQueue(a.data, *a.State()).Halted; got != "audit" {
 		t.Errorf("want the queued halt, got %q", got)
 	}
 	haltOrderedBy(t, a.Loop.Tick(t.Context()), "audit")

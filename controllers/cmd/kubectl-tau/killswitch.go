@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
@@ -249,6 +250,9 @@ func (p *plugin) confirmation(
 		return text + ", position " + quantity, nil
 	case r != nil && r.Phase == v1alpha1.PhaseRunning:
 		return "", fmt.Errorf("it buys nothing and is selling, but its position is still %s", quantity)
+	case r != nil && r.HaltState().Apply(controlcmd.Flatten, "").EndsHalt():
+		return "", fmt.Errorf("it %s, so it can't sell, and its position is %s. The kill switch ends no halt, "+
+			"but kubectl tau flatten %s ends this one, and sells", text, quantity, td.Name)
 	}
 	return "", fmt.Errorf("it %s, so it can't sell, and its position is %s", text, quantity)
 }

@@ -71,7 +71,8 @@ func TestFlattenReachesAllNamespaces(t *testing.T) {
 	expect(t, p, "flatten eth -A", false, "expected NAME or -A")
 	expect(t, p, "flatten --all -A --wait=0", true, "agents/eth: command submitted", "other/eth: command submitted")
 	err := p.client.Get(t.Context(), client.ObjectKeyFromObject(other), other)
-	if got := other.Annotations[v1alpha1.AnnotationVerb]; err != nil || !strings.HasSuffix(got, " flatten") {
+	got := other.Annotations[v1alpha1.AnnotationVerb]
+	if err != nil || !strings.HasSuffix(got, " flatten unless-halted") {
 		t.Errorf("expected a flatten in the other namespace, found %q, %v", got, err)
 	}
 }

@@ -19,14 +19,18 @@ import (
 	"golang.org/x/term"
 
 	"github.com/taudaemon/taudaemon/api/controlcmd"
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/halt"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/sys/task"
 	"github.com/taudaemon/taudaemon/daemon/sys/usage"
 )
 
@@ -156,6 +160,10 @@ func (f *requestFlags) give(c *cobra.Command, r command.Request) error {
 			return err
 		}
 	}
+	several := f.All || len(agents) > 1
+	if r.Control == controlcmd.Flatten && several {
+		r.Argument = controlcmd.UnlessHalted
+	}
 	idle := f.Idle(agents)
 	responses := make([]command.Response, len(agents))
 	failures := make([]error, len(agents))
@@ -168,7 +176,7 @@ func (f *requestFlags) give(c *cobra.Command, r command.Request) error {
 	for i, to := range agents {
 		var line bytes.Buffer
 		if failures[i] == nil {
-			failures[i] = f.print(&line, to, responses[i], f.All || len(agents) > 1)
+			failures[i] = f.print(&line, to, responses[i], several)
 		}
 		if cli.ListsAgents(c) {
 			err = errors.Join(err, list.Add(to, line.Bytes(), failures[i]))
@@ -194,14 +202,26 @@ func (f *requestFlags) give(c *cobra.Command, r command.Request) error {
 // holders returns the names of the running agents that do not confirm that they are flat.
 func (f *requestFlags) holders(ctx context.Context, agents []*state.Agent) (names []string) {
 	for _, a := range agents {
-		var s report.Status
-		body, err := cli.AskStatus(ctx, a, f.Machine.Listen)
-		flat := json.Unmarshal(body, &s) == nil && s.Report != nil && s.Report.KnownQuantity() == "0"
+		r, err := f.report(ctx, a)
+		flat := r != nil && r.KnownQuantity() == "0"
 		if !flat && !errors.Is(err, cli.ErrNotRunning) {
 			names = append(names, a.Identity.String())
 		}
 	}
 	return names
+}
+
+// report returns the current report of an agent's daemon, or nil if it has none.
+func (f *requestFlags) report(ctx context.Context, of *state.Agent) (*v1alpha1.Report, error) {
+	body, err := cli.AskStatus(ctx, of, f.Machine.Listen)
+	if err != nil {
+		return nil, err
+	}
+	var s report.Status
+	if err := json.Unmarshal(body, &s); err != nil {
+		return nil, err
+	}
+	return s.Report, nil
 }
 
 // confirmHalt returns an error unless there are no holders, or the user agrees to leave them unguarded.
@@ -236,12 +256,24 @@ func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r command.Reque
 		return command.Response{Done: true, Text: "no daemon is running; the agent resumes at the next taud run"}, nil
 	}
 	if !running {
-		return none, fmt.Errorf("%w, so the request waits for the next taud run. "+
-			"Delete %s to cancel it", cli.ErrNotRunning, given.Path())
+		aboutHalt := haltAtNextRun(to) //nolint:contextcheck // it only reads the ledger
+		return none, fmt.Errorf("%w, so the request waits for the next taud run.%s "+
+			"Delete %s to cancel it", cli.ErrNotRunning, aboutHalt, given.Path())
 	}
 	ctx, cancel := context.WithTimeout(ctx, f.wait)
 	defer cancel()
+	ctx, stopWaiting := context.WithCancelCause(ctx)
+	defer stopWaiting(nil)
+	task.Go(task.Crash, func() { // A status that hangs must not delay the response.
+		current, _ := f.report(ctx, to) // without a report, only the timeout ends the wait
+		if text := halt.Defers(current); text != "" {
+			stopWaiting(deferredError(text))
+		}
+	})
 	response, err := given.Wait(ctx)
+	if deferred, is := errors.AsType[deferredError](context.Cause(ctx)); is && err != nil {
+		return none, fmt.Errorf("%w. Delete %s to cancel the request", deferred, given.Path())
+	}
 	timedOut := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
 	if timedOut && r.Control == controlcmd.KeepCoins {
 		return none, fmt.Errorf("no response within %v. The command waits until the exchange has confirmed the "+
@@ -254,6 +286,24 @@ func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r command.Reque
 			"unless the daemon has begun to carry it out", f.wait, given.Path())
 	}
 	return response, err
+}
+
+// deferredError explains why a halted daemon does not respond to a request.
+type deferredError string
+
+func (e deferredError) Error() string { return string(e) }
+
+// haltAtNextRun returns a sentence on what the queued requests do to the halt of an agent whose
+// daemon is not running. It returns "" if the ledger shows no halt.
+func haltAtNextRun(of *state.Agent) string {
+	head, err := replay.Head(of.LedgerDir)
+	if err != nil || head.State.Halted == "" {
+		return ""
+	}
+	if command.AfterQueue(of.Dir, head.State).Halted == "" {
+		return " The agent's halt ends then."
+	}
+	return " The agent stays halted, so it neither buys nor sells."
 }
 
 // print prints a response. It returns a cli.CheckError if the request did not take effect. several

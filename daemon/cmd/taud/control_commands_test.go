@@ -136,6 +136,8 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 				code, size(segment)-before, out, stderr)
 		}
 	}
+	want("a pause after the halted daemon has exited", taud(t, "pause", "--config", config), 2, "",
+		"The agent stays halted")
 	want("a resume after the halted daemon has exited", taud(t, "resume", "--config", config), 0,
 		"test, paper: no daemon is running; the agent resumes at the next taud run", "")
 
@@ -164,8 +166,8 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 		}
 	}
 	_, out, _ = exited(t, taud(t, "ledger", "show", ledgerDir, "--kind", "command", "--json"))
-	if n := strings.Count(out, `"verb":`); n != 4 {
-		t.Fatalf("expected the records of 4 orders, found %d: %s", n, out)
+	if n := strings.Count(out, `"verb":`); n != 5 {
+		t.Fatalf("expected the records of 5 orders, found %d: %s", n, out)
 	}
 }
 

@@ -5,6 +5,7 @@ package halt
 import (
 	"cmp"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 )
@@ -71,4 +72,15 @@ func Describe(r *v1alpha1.Report) Text {
 	default:
 	}
 	return t
+}
+
+// Defers returns the response to a request for a daemon with the report r, if that daemon can't take
+// requests until its halt has ended: see controlcmd.Faulted. Otherwise it returns "", and the daemon
+// responds itself. r may be nil.
+func Defers(r *v1alpha1.Report) string {
+	if r == nil || r.HaltState() != controlcmd.Faulted {
+		return ""
+	}
+	return "the agent stays halted, because " + Describe(r).Cause + ". No control command ends this halt. " +
+		"The request stays queued, and applies once the halt has ended. See the status"
 }

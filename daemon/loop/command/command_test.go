@@ -65,7 +65,7 @@ func TestOrderIsTakenUpAndItsAnswerReachesWhoGaveIt(t *testing.T) {
 	g := give(t, dir, Request{Control: controlcmd.Halt, Argument: "maintenance"})
 	requests := pending(t, i)
 	if len(requests) != 1 || requests[0].Argument != "maintenance" ||
-		requests[0].Control != controlcmd.Halt || i.Released() {
+		requests[0].Control != controlcmd.Halt || !i.Waiting() {
 		t.Fatalf("expected the halt, found %+v", requests)
 	}
 	if again := pending(t, i); len(again) != 1 || again[0] != requests[0] {
@@ -96,7 +96,7 @@ func TestOrderWaitsForADaemonThatDoesNotRun(t *testing.T) {
 	}
 	i := open(t, dir)
 	requests := pending(t, i)
-	if len(requests) != 1 || requests[0].Argument != "q4" || !i.Released() {
+	if len(requests) != 1 || requests[0].Argument != "q4" || !i.Waiting() {
 		t.Fatalf("expected the release, found %+v", requests)
 	}
 	// The daemon answers and starts again before the answer is read.
@@ -233,7 +233,7 @@ func TestFolderThatCannotBeReadIsAnErrorWithItsName(t *testing.T) {
 	if _, err := i.Pending(); err == nil || !strings.Contains(err.Error(), dir) {
 		t.Fatalf("expected an error that names the folder, found %v", err)
 	}
-	if i.Released() {
+	if i.Waiting() {
 		t.Error("what cannot be read releases nothing")
 	}
 	if err := os.WriteFile(filepath.Join(dir, folder), nil, 0o600); err != nil {

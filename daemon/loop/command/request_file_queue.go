@@ -8,11 +8,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/controlcmd"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 
@@ -111,32 +111,33 @@ func read(path string) (Request, error) {
 	return parse(b)
 }
 
-// HaltAfterQueue returns why an agent is halted once it has applied its queued control commands, or "". halted
-// is the reason before that. It writes nothing.
-func HaltAfterQueue(stateDir, halted string) string {
+// AfterQueue returns the state s with the pause, flatten or halt that is in force once the agent has
+// applied its queued control commands. It writes nothing.
+func AfterQueue(stateDir string, s core.State) core.State {
 	dir := filepath.Join(stateDir, folder)
 	entries, _ := os.ReadDir(dir) // without the folder, nothing is queued
 	for _, e := range entries {
 		if !strings.HasSuffix(e.Name(), requestEnd) || !e.Type().IsRegular() {
 			continue
 		}
-		switch o, err := read(filepath.Join(dir, e.Name())); {
-		case err != nil:
-		case o.Control == controlcmd.Halt:
-			halted = o.Argument
-		case o.Control != "" && o.Control != controlcmd.Reduce:
-			halted = ""
+		o, err := read(filepath.Join(dir, e.Name()))
+		if err != nil {
+			continue
 		}
+		c := o.Command(&s)
+		if o.Control == controlcmd.KeepCoins && o.Argument == s.PositionID().Argument() {
+			c = s.KeepCoins(0)
+		}
+		s = core.ApplyCommand(s, &c)
 	}
-	return halted
+	return s
 }
 
-// Released reports whether a control command that ends a halt is queued. A halted daemon then restarts its
-// loop to apply it. A reduce counts too, so that it is refused at once.
-func (i *Inbox) Released() bool {
-	requests, err := i.Pending()
-	return err == nil &&
-		slices.ContainsFunc(requests, func(o Request) bool { return o.Control != "" && o.Control != controlcmd.Halt })
+// Waiting reports whether a request is queued. A halted daemon then restarts its loop to respond,
+// even if the halt continues afterwards.
+func (i *Inbox) Waiting() bool {
+	requests, _ := i.Pending() // a folder that can't be read delivers nothing
+	return len(requests) > 0
 }
 
 // Done replaces the request with its response. Call it once the request's record is durable.

@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -30,7 +31,8 @@ type Request struct {
 	Control controlcmd.Name `json:"verb,omitempty"`
 	// Argument is the reason for a halt, or the comma-separated incidents that a resume ends. A resume
 	// without one ends the current pause, flatten or halt, and no quarantine. For a reduce, it is a
-	// controlcmd.Reduction, and for a keep-coins a controlcmd.Position.
+	// controlcmd.Reduction, and for a keep-coins a controlcmd.Position. A flatten may have
+	// controlcmd.UnlessHalted.
 	Argument string `json:"argument,omitempty"`
 	// Serial is set if the same control command was also sent as an annotation, and is that annotation's
 	// serial number. Only the copy that arrives first is applied.
@@ -48,6 +50,22 @@ type Request struct {
 
 // Queued reports whether the request came from an Inbox, which awaits its response.
 func (o *Request) Queued() bool { return o.name != "" }
+
+// Command returns the record of a pause, flatten, halt or resume for an agent in the state s. The
+// record of a refused command only uses up its serial number. Otherwise its annotation would take
+// effect at some later time.
+func (o *Request) Command(s *core.State) core.Command {
+	c := core.Command{Control: o.Control, Serial: o.Serial}
+	switch {
+	case s.ControlState().Apply(o.Control, o.Argument).Refused:
+		c.Control = ""
+	case o.Control == controlcmd.Halt:
+		c.Halt = o.Argument
+	case o.Control == controlcmd.Resume:
+		c.Incidents = cmp.Or(o.Argument, s.Incident()) // never the quarantine's
+	}
+	return c
+}
 
 // Response is the daemon's response to a request.
 type Response struct {
@@ -81,6 +99,7 @@ func (o *Request) check() error {
 		if _, err := controlcmd.ParsePosition(o.Argument); err != nil {
 			return err
 		}
+	case o.Control == controlcmd.Flatten && o.Argument == controlcmd.UnlessHalted:
 	case o.Argument != "" && o.Control != controlcmd.Halt && o.Control != controlcmd.Resume:
 		return errors.New("expected an argument only with a halt, a resume, a reduce or a keep-coins")
 	}

@@ -111,13 +111,18 @@ func (g *Submitted) Wait(ctx context.Context) (Response, error) {
 	}
 }
 
+// SubmitBounded is Submit for use within the daemon. It gives up on a folder that hangs.
+func SubmitBounded(stateDir string, o Request) (*Submitted, error) {
+	return bounded.Do(stateDir, bounded.FileTime, func() (*Submitted, error) { return Submit(stateDir, o) })
+}
+
 // AskTime is how long Ask waits for a response.
 const AskTime = 30 * time.Second
 
 // Ask submits a request from within the daemon, for a button that the user has pressed, and waits for
 // the response.
 func Ask(ctx context.Context, stateDir string, o Request) (Response, error) {
-	given, err := bounded.Do(stateDir, bounded.FileTime, func() (*Submitted, error) { return Submit(stateDir, o) })
+	given, err := SubmitBounded(stateDir, o)
 	if err != nil {
 		return Response{}, err
 	}

@@ -41,24 +41,25 @@ func (h *Handler) NewCommand(c v1alpha1.Commands) v1alpha1.ControlRequest {
 // takeCommand records and applies a control command, and queues the response.
 func (h *Handler) takeCommand(ms int64, request command.Request) error {
 	before := *h.State
-	c := core.Command{Control: request.Control, Serial: request.Serial}
-	switch request.Control {
-	case controlcmd.Halt:
-		c.Halt = request.Argument
-		h.halt = c.Halt // set first, so that a failed commit does not trigger the fallback exit
-	case controlcmd.Resume:
-		c.Incidents = cmp.Or(request.Argument, h.State.Incident()) // never the quarantine's
-	}
+	transition := before.ControlState().Apply(request.Control, request.Argument)
+	c := request.Command(&before)
+	h.halt = cmp.Or(c.Halt, h.halt) // set first, so that a failed commit does not trigger the fallback exit
 	logging.Narrated(h.Log).Info("manual request", "verb", string(request.Control), "argument", request.Argument)
 	if err := h.Commit(ms, &c); err != nil {
 		return err
 	}
 	h.halt = h.State.Halted
-	r := h.confirmStop(c.Control)
-	if c.Control == controlcmd.Resume {
+	var r response
+	switch {
+	case transition.Refused:
+		r = h.confirmSkip(transition)
+	case c.Control == controlcmd.Resume:
 		r = h.resume(&c, &before)
+	default:
+		r = h.confirmStop(c.Control, transition)
 	}
 	r.request = request
+	r.transition = transition
 	r.held = before.Position.Qty
 	r.cash = before.Cash
 	h.responses = append(h.responses, r)
@@ -80,7 +81,7 @@ func (h *Handler) ControlReport() v1alpha1.ControlReport {
 }
 
 // confirmStop returns the response to a pause or a halt. confirmFlatten responds to a flatten.
-func (h *Handler) confirmStop(v controlcmd.Name) (r response) {
+func (h *Handler) confirmStop(v controlcmd.Name, t controlcmd.Transition) (r response) {
 	switch {
 	case v == controlcmd.Halt:
 		r.Done = true
@@ -92,11 +93,28 @@ func (h *Handler) confirmStop(v controlcmd.Name) (r response) {
 		if h.Params.StopStepBps > 0 && h.State.Holds() && !h.State.Protected() {
 			r.Text += ". No exchange stop is confirmed, so check the position at the exchange"
 		}
-	case v == controlcmd.Pause && h.State.Halted != "":
-		r.Text = explain.WithDetail("the daemon has halted itself, and only resume ends that", h.State.Halted)
+	case v == controlcmd.Pause && t.To.IsHalted():
+		r.Done = true
+		r.Text = "stays halted with " + h.position() + ", so it neither buys nor sells. " +
+			"The pause is recorded, and one resume ends both the halt and the pause"
 	case v == controlcmd.Pause:
 		r.Done = true
 		r.Text = "paused with " + h.position() + ". It buys nothing until you resume"
+	}
+	return r
+}
+
+// confirmSkip returns the response to a flatten of several agents that has found this one halted.
+// It counts as done only if the books can be trusted, and show nothing to sell.
+func (h *Handler) confirmSkip(t controlcmd.Transition) (r response) {
+	r.Text = "skipped, because it is halted. It stays halted with " + h.position()
+	switch {
+	case !t.From.Apply(controlcmd.Flatten, "").EndsHalt():
+		r.Text += ". The daemon has halted itself, so check the status, resume, and flatten again"
+	case h.Orders.Exposed() || h.Orders.Reconciling() != "":
+		r.Text += ". To end the halt and sell, flatten this agent alone"
+	default:
+		r.Done = true
 	}
 	return r
 }

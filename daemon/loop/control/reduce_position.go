@@ -32,8 +32,9 @@ func (h *Handler) takeReduce(ms int64, request command.Request) error {
 
 // refuseReduce returns why no tick is asked to sell the part, or "".
 func (h *Handler) refuseReduce(asked controlcmd.Reduction) string {
+	transition := h.State.ControlState().Apply(controlcmd.Reduce, "")
 	switch s := h.State; {
-	case s.Halted != "":
+	case transition.Refused && transition.From.IsHalted():
 		return "the agent is halted. Resume it first"
 	case s.Open != nil && s.Open.Side == core.Buy:
 		return "the buy is still open. Try again when it has ended"
@@ -42,7 +43,7 @@ func (h *Handler) refuseReduce(asked controlcmd.Reduction) string {
 	case int64(s.Position.EntryTick) != asked.EntryTick:
 		return fmt.Sprintf("the command is for the position of tick %d, and this one was bought at tick %d",
 			asked.EntryTick, s.Position.EntryTick)
-	case s.Exit != "" || s.Latch.Flattened:
+	case s.Exit != "" || transition.Refused:
 		return "the whole position is being sold"
 	}
 	return ""

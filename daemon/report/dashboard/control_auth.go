@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"context"
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
@@ -10,12 +11,15 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
+	"path"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/explain/halt"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
@@ -115,12 +119,35 @@ func (p *Page) control(r *http.Request) (status int, _ command.Response) {
 	if err != nil {
 		return http.StatusBadRequest, command.Response{Text: explain.Sentences("nothing was done", err.Error())}
 	}
-	response, err := command.Ask(r.Context(), p.StateDir, request)
+	if request.Control == controlcmd.Flatten && p.InPortfolio && !fromOwnPage(r) {
+		request.Argument = controlcmd.UnlessHalted
+	}
+	// A halted agent restarts to take a request, which cancels the contexts of its HTTP requests.
+	response, err := p.ask(context.WithoutCancel(r.Context()), request)
 	if err != nil {
 		return http.StatusServiceUnavailable, command.Response{Text: err.Error()}
 	}
 	response.Text = plain(response.Text)
 	return http.StatusOK, response
+}
+
+// ask queues a request, and waits for the response unless the agent can't give one.
+func (p *Page) ask(ctx context.Context, request command.Request) (command.Response, error) {
+	if deferred := halt.Defers(p.Status().Report); deferred != "" {
+		_, err := command.SubmitBounded(p.StateDir, request)
+		return command.Response{Text: deferred}, err
+	}
+	return command.Ask(ctx, p.StateDir, request)
+}
+
+// fromOwnPage reports whether a request for /NAME/control comes from the page /NAME/. The overview
+// sends the same request to every agent. A request that names no page counts as the overview's, so
+// that a browser which hides the referrer ends no halt by accident.
+func fromOwnPage(r *http.Request) bool {
+	from, err := url.Parse(r.Referer())
+	target, _, _ := strings.Cut(r.RequestURI, "?") // r.URL has lost the agent's name
+	own := path.Dir(target)
+	return err == nil && own != "/" && strings.HasSuffix(path.Clean(from.Path), own)
 }
 
 // parseControl parses a button's request. It rejects resume, and also halt, which would turn the

@@ -12,7 +12,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
 )
 
@@ -65,12 +68,14 @@ func TestControlNeedsTheTokenAndItsOwnOriginAndCountsOnce(t *testing.T) {
 				if err := errors.Join(granted, err); err != nil {
 					t.Fatal(err)
 				}
+				starting := func() report.Status { return report.Status{} }
+				options := dashboard.Options{Token: token, StateDir: dir, Status: starting}
 				for range 2 { // the replay goes to another page of the process
 					r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/", strings.NewReader(c.body))
 					r.Header.Set("Authorization", "Bearer "+secret)
 					r.Header.Set("Taud-Nonce", "1")
 					r.Header.Set(c.header, c.value)
-					dashboard.New(dashboard.Options{Token: token, StateDir: dir}).Control().
+					dashboard.New(options).Control().
 						ServeHTTP(httptest.NewRecorder(), r)
 				}
 				pending, err := inbox.Pending()
@@ -83,5 +88,40 @@ func TestControlNeedsTheTokenAndItsOwnOriginAndCountsOnce(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestControlOfAFaultedAgentIsQueuedAndAnsweredAtOnce(t *testing.T) {
+	for referrer, want := range map[string]string{
+		"http://example.com/sol/":        "",
+		"http://example.com/proxy/sol/":  "",
+		"http://example.com/":            controlcmd.UnlessHalted,
+		"http://example.com/parasol/?a=": controlcmd.UnlessHalted,
+		"":                               controlcmd.UnlessHalted,
+	} {
+		token, secret := newToken()
+		dir := t.TempDir()
+		faulted := func() report.Status {
+			halt := &v1alpha1.HaltReport{By: v1alpha1.HaltByDaemon, EndsWith: v1alpha1.HaltEndsWithRetry}
+			return report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Halt: halt}}
+		}
+		body := strings.NewReader(`{"action":"flatten"}`)
+		r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/sol/control?zone=Europe/Rome", body)
+		r.Header.Set("Authorization", "Bearer "+secret)
+		r.Header.Set("Taud-Nonce", "1")
+		r.Header.Set("Referer", referrer)
+		w := httptest.NewRecorder()
+		options := dashboard.Options{Token: token, StateDir: dir, Status: faulted, InPortfolio: true}
+		dashboard.New(options).Control().ServeHTTP(w, r)
+		if w.Code != http.StatusOK || !strings.Contains(w.Body.String(), "stays halted") {
+			t.Errorf("want 200 and the halt, got %d and %s", w.Code, w.Body)
+		}
+		inbox, err := command.Open(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if pending, err := inbox.Pending(); err != nil || len(pending) != 1 || pending[0].Argument != want {
+			t.Errorf("from %q: want a flatten with the argument %q, got %+v and %v", referrer, want, pending, err)
+		}
 	}
 }

@@ -196,7 +196,7 @@ func (w *world) request(r command.Request) {
 	case r.Control == controlcmd.Halt:
 		w.halted = true
 	case r.Control != "" && r.Control != controlcmd.Reduce:
-		w.halted = false
+		w.halted = w.halted && r.Control == controlcmd.Pause
 		w.flattened = r.Control == controlcmd.Flatten
 		w.paused = r.Control == controlcmd.Pause
 	}

@@ -143,6 +143,7 @@ func TestAdmission(t *testing.T) {
 		{"an old value blocks nothing", oldValues},
 		{"roles", roles},
 		{"a reduce displaces no command", reduceDisplacesNoControlCommand},
+		{"a pause displaces no halt", pauseReplacesNoPendingHalt},
 		{"keeping coins needs the right to edit", keepCoinsNeedsAnEditor},
 		{"on call only stops", onCallOnlyStops},
 	} {
@@ -217,6 +218,25 @@ func reduceDisplacesNoControlCommand(d *desk) {
 	d.check(d.try(d.admin, agent, reduce))
 	if err := d.try(d.onCall, agent, reduce); !says(err, "the on-call role") {
 		d.Errorf("on call: expected a refusal, found %v", err)
+	}
+}
+
+func pauseReplacesNoPendingHalt(d *desk) {
+	agent := &v1alpha1.TauDaemon{Spec: d.agent.Spec}
+	agent.Namespace = d.agent.Namespace
+	agent.Name = "halting"
+	agent.Annotations = map[string]string{verbKey: "7 halt audit"}
+	d.check(d.admin.Create(d.Context(), agent))
+	keepsHalt := []string{"8 pause", "8 flatten unless-halted"}
+	for _, value := range keepsHalt {
+		if err := d.try(d.onCall, agent, annotation(verbKey, value)); !says(err, "may not replace a halt") {
+			d.Errorf("%q while the halt is pending: expected a refusal, found %v", value, err)
+		}
+	}
+	d.check(d.try(d.onCall, agent, annotation(verbKey, "8 flatten")))
+	d.check(d.admin.Status().Patch(d.Context(), agent, merge(`{"status":{"verb":{"serial":7}}}`)))
+	for _, value := range keepsHalt {
+		d.check(d.try(d.onCall, agent, annotation(verbKey, value)))
 	}
 }
 
