@@ -216,7 +216,19 @@ func checkPage(t *testing.T, file string, want []map[string]string, s *backtest.
 	}
 }
 
-func TestEveryOutputHasTheWarningsAndWhatWasTested(t *testing.T) {
+func TestSearchHasTheWarningsOfItsSettings(t *testing.T) {
+	enterTestedPortfolio(t)
+	t.Setenv("TAUD_SPEC_DIR", "specs")
+	const line = bothMarkets + "--set strategy.signal.bandBps=0,20 --set risk.stopLossBps=5 --html r.html"
+	for _, out := range []string{mustPrint(t, line), mustPrint(t, line+" --json"), readText(t, "r.html")} {
+		if !strings.Contains(out, "TAUD_SPEC_DIR") || !strings.Contains(out, "risk.stopLossBps") {
+			t.Errorf("want warnings of the variable and of the tiny stop-loss, got %.2000s", out)
+		}
+	}
+}
+
+func TestEveryOutputHasTheWarningsAndWhatWasTestedLong(t *testing.T) {
+	tier.Long(t)
 	enterTestedPortfolio(t)
 	t.Setenv("TAUD_SPEC_DIR", "specs")
 	put(t, ".", "s.py", "import taud\ndef wants(c):\n"+
