@@ -98,6 +98,8 @@ function navigation(base, agents) {
     return link;
   })));
   agents.forEach((a, i) => { at("nav").children[i + 1].className = `icon ${a.level}`; }); // in place, so a link keeps the focus
+  const current = at("nav").querySelector("[aria-current]"); // On a phone, it may lie beyond the edge.
+  change("current", links, () => { if (current) at("nav").scrollLeft = current.offsetLeft - innerWidth / 2; });
 }
 
 const zoneQuery = `zone=${encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone)}`;

@@ -152,14 +152,44 @@ func TestDocsSiteIsAccessible(t *testing.T) {
 	defer site.Close()
 	a := newAuditor(t)
 	// The theme remembers a scheme, so without the second condition only the first one would be checked.
-	const ready = `document.querySelector(".md-code__button, .md-clipboard") &&
+	const ready = `document.readyState === "complete" &&
 		matchMedia("(prefers-color-scheme: dark)").matches === (document.body.dataset.mdColorScheme === "slate")`
-	pages := []string{"index", "strategies/backtest", "strategies/python"}
-	if *pictures != "" || os.Getenv("TAUDAEMON_FULL") != "" { // long pages, with wide tables or diagrams
-		pages = append(pages, "reference/troubleshooting", "reference/metrics", "repository/charts/taudaemon/index",
-			"trading/limits", "kubernetes/recovery")
+	const withButtons = ready + ` && document.querySelector(".md-code__button, .md-clipboard")`
+	for _, page := range []string{"index", "strategies/backtest", "strategies/python"} {
+		a.audit("docs-"+filepath.Base(page), site.URL+"/"+page+".html", withButtons, "")
 	}
-	for _, page := range pages {
-		a.audit("docs-"+strings.ReplaceAll(page, "/", "-"), site.URL+"/"+page+".html", ready, "")
+	// These pages have wide tables or diagrams. They are too long for axe-core to check quickly.
+	for _, page := range []string{
+		"reference/troubleshooting", "reference/metrics", "repository/charts/taudaemon/index",
+		"trading/limits", "kubernetes/recovery", "start/how-it-works",
+	} {
+		a.checkSizes("docs-"+strings.ReplaceAll(page, "/", "-"), site.URL+"/"+page+".html", ready)
+	}
+}
+
+// checkSizes checks that a page of the docs has no small text, and no table that is cut off on a
+// phone. Its pictures begin at the first diagram, or else at the first table.
+func (a *auditor) checkSizes(name, url, ready string) {
+	a.t.Helper()
+	widths := []int64{375}
+	schemes := []string{"light"}
+	if *pictures != "" {
+		widths = append(widths, 1280)
+		schemes = append(schemes, "dark")
+	}
+	a.Ratio = 2
+	for _, width := range widths {
+		for _, scheme := range schemes {
+			view := fmt.Sprintf("%s-%d-%s", name, width, scheme)
+			a.must(a.Open(url, width, 1200, scheme == "dark"))
+			a.must(a.Until(ready))
+			a.expectNone(view, cutOff)
+			a.expectNone(view, smallText)
+			if *pictures != "" {
+				a.must(a.Eval(`scrollBy(0, (document.querySelector("article img") ??
+					document.querySelector("article table")).getBoundingClientRect().top - 100)`))
+				a.must(a.ViewportScreenshot(filepath.Join(*pictures, view+".png")))
+			}
+		}
 	}
 }

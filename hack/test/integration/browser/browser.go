@@ -162,10 +162,15 @@ func (b *Browser) Drag(selector string, from, to float64) error {
 
 // Screenshot writes the whole page to a file, in the format of its extension: png, or webp, which
 // chromedp.FullScreenshot lacks.
-func (b *Browser) Screenshot(file string) error {
+func (b *Browser) Screenshot(file string) error { return b.capture(file, true) }
+
+// ViewportScreenshot is Screenshot for the visible part of a page that is too long for a picture.
+func (b *Browser) ViewportScreenshot(file string) error { return b.capture(file, false) }
+
+func (b *Browser) capture(file string, whole bool) error {
 	shot, err := chromedp.Call(b.tab, page.CaptureScreenshot, page.CaptureScreenshotParams{
 		Format:  page.CaptureScreenshotFormat(strings.TrimPrefix(filepath.Ext(file), ".")),
-		Quality: new(int64(80)), CaptureBeyondViewport: new(true),
+		Quality: new(int64(80)), CaptureBeyondViewport: &whole,
 	})
 	if err != nil {
 		return err
