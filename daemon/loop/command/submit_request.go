@@ -120,11 +120,15 @@ func SubmitBounded(stateDir string, o Request) (*Submitted, error) {
 const AskTime = 30 * time.Second
 
 // Ask submits a request from within the daemon, for a button that the user has pressed, and waits for
-// the response.
-func Ask(ctx context.Context, stateDir string, o Request) (Response, error) {
+// the response. Once the request is queued, it signals on queued, unless that is nil or full.
+func Ask(ctx context.Context, stateDir string, o Request, queued chan<- struct{}) (Response, error) {
 	given, err := SubmitBounded(stateDir, o)
 	if err != nil {
 		return Response{}, err
+	}
+	select {
+	case queued <- struct{}{}:
+	default:
 	}
 	ctx, cancel := context.WithTimeout(ctx, AskTime)
 	defer cancel()

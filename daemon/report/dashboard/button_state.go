@@ -38,3 +38,6 @@ func (p *Page) checkToken(w http.ResponseWriter, r *http.Request) {
 	unlocked := p.Token != nil && p.Token.unlocks(r, p.StateDir)
 	_ = json.NewEncoder(w).Encode(map[string]bool{"unlocked": unlocked}) // the client may be gone
 }
+
+// Pressed returns a channel that fires when a button has queued a request for the agent.
+func (p *Page) Pressed() <-chan struct{} { return p.pressed }

@@ -35,19 +35,18 @@ const control = (() => {
     keepFocus(adopt);
   }
 
-  // send returns the response of an agent.
-  async function send(agent, action, id) {
+  // send posts an action to the page at the relative URL base, and calls each with every response: a line of JSON.
+  async function send(base, action, id, each) {
     const token = store.taudToken;
-    try {
-      const response = await fetch(`${agent.url}control?${zoneQuery}`, {
-        method: "POST", referrerPolicy: "same-origin", body: JSON.stringify({ action, id }), signal: AbortSignal.timeout(45000),
-        headers: { Authorization: `Bearer ${token}`, "Taud-Nonce": crypto.getRandomValues(new Uint32Array(4)).join("-") },
-      });
-      const locked = response.status === 401;
-      if (locked) check();
-      return { ...await response.json(), locked, token };
-    } catch {
-      return { done: false, text: "The agent did not respond, so the result is unknown. Check taud status." };
+    const response = await fetch(`${base}control?${zoneQuery}`, {
+      method: "POST", referrerPolicy: "same-origin", body: JSON.stringify({ action, id }), signal: AbortSignal.timeout(45000),
+      headers: { Authorization: `Bearer ${token}`, "Taud-Nonce": crypto.getRandomValues(new Uint32Array(4)).join("-") },
+    });
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+    for (let rest = "", part; !(part = await reader.read()).done;) {
+      const lines = (rest + part.value).split("\n");
+      rest = lines.pop();
+      for (const line of lines) each({ url: base, locked: response.status === 401, token, ...JSON.parse(line) });
     }
   }
 
@@ -66,15 +65,19 @@ const control = (() => {
     if (r.done && !r.id && agent.standing.state === "Running") return false; // it was resumed meanwhile
     return standing === (r.standing ??= standing);
   }
-  // press sends an action to each of the agents, and shows each response as it arrives.
-  function press(to, action, id) {
-    const waiting = to.map(a => ({ url: a.url, id, element: make("p", `${a.market}: Waiting for the agent…`) }));
+  // press sends an action to the agent of a request, or else to all of this page, and shows each response as it arrives.
+  async function press(action, request) {
+    const waiting = agents.filter(a => !request || a.url === request.url)
+      .map(({ url, market }) => ({ url, market, id: request?.id, element: make("p", `${market}: Waiting for the agent…`) }));
     showResults(waiting);
-    return Promise.all(to.map(async (a, i) => {
-      const r = Object.assign(waiting[i], await send(a, action, id), { at: Date.now() });
+    function show(response) {
+      const r = Object.assign(waiting.find(r => r.url === response.url) ?? { element: make("p", "") }, response, { at: Date.now() });
       r.element.className = r.done ? "" : "failed";
-      r.element.replaceChildren(make("b", `${a.market}, ${clock(r.at, { second: "2-digit" })}: `), r.text.replace(/^./, c => c.toUpperCase()));
-    }));
+      r.element.replaceChildren(make("b", `${r.market}, ${clock(r.at, { second: "2-digit" })}: `), r.text.replace(/^./, c => c.toUpperCase()));
+    }
+    await send(request?.url ?? "", action, request?.id, show).catch(() => { /* the next line reports it */ });
+    for (const { url } of waiting.filter(r => !r.at)) show({ url, text: "The agent did not respond, so the result is unknown. Check taud status." });
+    if (waiting.some(r => r.locked)) check();
   }
   // on makes a button send its action: to the agent of the request that about returns, or else to all. question may ask first.
   function on(action, { question, about } = {}) {
@@ -82,8 +85,7 @@ const control = (() => {
     button.addEventListener("click", async () => {
       if (button.ariaBusy || question && !confirm(question())) return;
       button.ariaBusy = "true";
-      const request = about?.();
-      await press(agents.filter(a => !request || a.url === request.url), action, request?.id);
+      await press(action, about?.());
       byID("result").scrollIntoView({ block: "nearest" });
       button.ariaBusy = null;
     });

@@ -105,6 +105,7 @@ func (p *Page) Control() http.Handler {
 		}
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(command.AskTime + slowest))
 		status, response := p.control(r)
+		response.Text = localTimes(response.Text, time.Now().In(zoneOf(r)))
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(status)
 		_ = json.NewEncoder(w).Encode(response)
@@ -137,7 +138,7 @@ func (p *Page) ask(ctx context.Context, request command.Request) (command.Respon
 		_, err := command.SubmitBounded(p.StateDir, request)
 		return command.Response{Text: deferred}, err
 	}
-	return command.Ask(ctx, p.StateDir, request)
+	return command.Ask(ctx, p.StateDir, request, p.pressed)
 }
 
 // fromOwnPage reports whether a request for /NAME/control comes from the page /NAME/. The overview

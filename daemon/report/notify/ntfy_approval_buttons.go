@@ -140,7 +140,7 @@ func (b *buttons) listen(ctx context.Context, e *endpoint) (*command.Request, er
 // answer sends the approval or denial of a pressed button to the agent, and returns a notification
 // of the result.
 func answer(ctx context.Context, stateDir string, pressed command.Request) Notification {
-	response, err := command.Ask(ctx, stateDir, pressed)
+	response, err := command.Ask(ctx, stateDir, pressed, nil)
 	switch {
 	case err != nil:
 		response.Text = "the agent did not confirm your answer (" + err.Error() + ")"

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -36,7 +37,7 @@ func TestEightTabsLeaveTheButtonsWorking(t *testing.T) {
 	d := newDesk(t, sevenMarkets...)
 	openEight(t, b, d.URL+"/#token=first")
 	press(t, b, "flatten")
-	for _, name := range sevenMarkets {
+	for _, name := range slices.Backward(sevenMarkets) { // The seventh market must not wait for the others.
 		d.markets[name].reply(t, "sold")
 	}
 	until(`document.getElementById("result").textContent.match(/Sold/g)?.length === 7`)

@@ -129,9 +129,9 @@ func TestResultNamesItsMarketAndEndsWithItsRequest(t *testing.T) {
 	}
 	must(t, b.Eval(`void new MutationObserver(() => window.live ??= !document.getElementById("deny").disabled)
 		.observe(document.getElementById("terms"), { childList: true })`))
-	eth.reply(t, "denied")
+	eth.reply(t, "denied at 12:00:00 UTC")
 	eth.set(func(*report.Status) {})
-	until(`/^ETH\/USD, \d\d:\d\d:\d\d E[SD]T: Denied$/.test(` + result + `)`)
+	until(`/^ETH\/USD, \d\d:\d\d:\d\d E[SD]T: Denied at 0[78]:00:00 E[SD]T$/.test(` + result + `)`)
 	until(`document.getElementById("terms").textContent.startsWith("SOL/USD") && window.live === false`)
 	until(`document.activeElement.id === "verdict" && !/UTC|GMT/.test(document.body.innerText)`)
 
