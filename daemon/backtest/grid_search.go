@@ -1,6 +1,7 @@
 package backtest
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -46,6 +47,8 @@ type Recording struct {
 	// Name is the agent's.
 	Name string
 	Data *Data
+	// Files are the names of the price files. The search only reports them.
+	Files []string
 	// NewStrategy returns a candidate's strategy for one run, and a function that closes it. The
 	// strategy is nil for the built-in signal. Without NewStrategy all candidates use that signal.
 	NewStrategy func(context.Context, *config.Config) (proposal.Strategy, func() error, error)
@@ -103,7 +106,7 @@ func (s *Search) Run(ctx context.Context) (*SearchResult, error) {
 	}
 	f.units = s.units()
 	f.Markets = s.tested(&s.Candidates[f.Chosen[0].candidate])
-	f.Warnings = s.warnings(parts, results)
+	f.Warnings = append(s.warnings(parts, results), f.Warnings...)
 	for i := range results {
 		for _, note := range results[i].notes {
 			if !slices.Contains(notes, note) && !slices.Contains(f.Notes, note) {
@@ -117,7 +120,15 @@ func (s *Search) Run(ctx context.Context) (*SearchResult, error) {
 // tested describes the markets with a candidate's settings.
 func (s *Search) tested(c *Candidate) (all []SearchedMarket) {
 	for i, m := range s.Markets {
-		all = append(all, SearchedMarket{Name: m.Name, Settings: settings(c.Agents[i].Config)})
+		d := cmp.Or(c.Agents[i].Data, m.Data)
+		all = append(all, SearchedMarket{
+			Name:     m.Name,
+			Settings: settings(c.Agents[i].Config),
+			Files:    m.Files,
+			Kind:     d.Kind,
+			Rows:     len(d.Rows) - d.LeadIn,
+			Digest:   d.Digest,
+		})
 	}
 	return all
 }

@@ -6,10 +6,8 @@ import (
 	"html/template"
 	"io"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
@@ -33,15 +31,15 @@ type searchView struct {
 	Choice   []string
 	Compared [][3]string
 
-	Pictures            []*picture
-	RowKey, ColumnKey   string
-	CellMeaning         []string
-	AxisKeys            []fact
-	HasLaterMark        bool
-	Neighbors           []resultRow
-	Folds, Top          []resultRow
-	Parameters, Periods []fact
-	Caveats             []string
+	Pictures             []*picture
+	RowKey, ColumnKey    string
+	CellMeaning          []string
+	AxisKeys             []fact
+	HasLaterMark         bool
+	Neighbors            []resultRow
+	Folds, Top           []resultRow
+	Parameters, Periods  []fact
+	Caveats, Assumptions []string
 }
 
 // resultRow is a row of a table that sets a result in sample beside one out of sample.
@@ -62,6 +60,7 @@ func (f *SearchResult) WriteHTML(w io.Writer) error {
 	page, err := template.New("search").Funcs(template.FuncMap{
 		"n":     func(v float64) string { return strconv.FormatFloat(math.Round(v*100)/100, 'f', -1, 64) },
 		"rules": describeRule,
+		"count": explain.Count[int],
 		"table": func(first, in, out string, rows []resultRow) any {
 			return map[string]any{"First": first, "In": in, "Out": out, "Rows": rows}
 		},
@@ -84,6 +83,7 @@ func (f *SearchResult) view() *searchView {
 		Choice:       f.assignments(f.Chosen[0].Values),
 		Compared:     f.compared(&f.Tried[f.Chosen[0].Row-1]),
 		Caveats:      f.caveats(),
+		Assumptions:  notes,
 	}
 	var names []string
 	for _, market := range f.Markets {
@@ -259,44 +259,25 @@ func (f *SearchResult) cell(r *Result) resultCell {
 	return resultCell{f.Rank.text(r), counted(r.Trades, "trade")}
 }
 
-// caveats returns the warnings that belong to single candidates: a flaw of the chosen setting, and what
-// the probes found or did not cover. Of probe warnings that differ only in their numbers, it quotes
-// one, which is the chosen setting's if that has one.
+// caveats returns what the probes of single candidates found, or did not cover.
 func (f *SearchResult) caveats() (all []string) {
-	chosen := &f.Tried[f.Chosen[0].Row-1]
-	if flaw := f.Rank.flaw(&chosen.InSample); flaw != "" {
-		all = append(all, fmt.Sprintf("The chosen setting has no good result in sample (%s).", flaw))
+	if warning := f.Tried[f.Chosen[0].Row-1].ProbeWarning; warning != "" {
+		all = append(all, "The probes of the chosen setting warn: "+warning)
 	}
-	var kinds []string
-	warned := map[string][]*Tried{}
+	warned := 0
 	unprobed := 0
 	for i := range f.Tried {
 		t := &f.Tried[i]
+		if t.ProbeWarning != "" {
+			warned++
+		}
 		if t.Probed != nil && !*t.Probed {
 			unprobed++
 		}
-		if t.ProbeWarning == "" {
-			continue
-		}
-		kind := strings.Join(strings.FieldsFunc(t.ProbeWarning, unicode.IsDigit), "#")
-		if warned[kind] == nil {
-			kinds = append(kinds, kind)
-		}
-		warned[kind] = append(warned[kind], t)
 	}
-	for _, kind := range kinds {
-		quoted := warned[kind][0]
-		name := strings.Join(f.assignments(quoted.Values), " ")
-		if slices.Contains(warned[kind], chosen) {
-			quoted = chosen
-			name = "the chosen setting"
-		}
-		text := fmt.Sprintf("The probes of %s warn: %s.", name, quoted.ProbeWarning)
-		if others := len(warned[kind]) - 1; others > 0 {
-			text += fmt.Sprintf(" The same goes for %s; --csv and --json have each warning.",
-				counted(others, "other combination"))
-		}
-		all = append(all, text)
+	if warned > 0 {
+		all = append(all, fmt.Sprintf("The probes warn of %s. The tables mark them, and --csv and --json have "+
+			"each warning.", counted(warned, "combination")))
 	}
 	if unprobed > 0 {
 		all = append(all, fmt.Sprintf("The maps include %s that the search did not probe for look-ahead bias.",

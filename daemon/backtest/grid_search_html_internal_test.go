@@ -113,7 +113,8 @@ func TestSearchMapCells(t *testing.T) {
 		{2, 1}: {stopped, stopped, stopped},
 		{2, 2}: {earned(-30), stopped, earned(-10)},
 	}
-	f := searchOf(t, func(v []int, _ int) Result { return cells[[2]int{v[0], v[1]}][v[2]] }, "a=2,1", "b=1,2", "c=0,1,2")
+	f := searchOf(t, func(v []int, _ int) Result { return cells[[2]int{v[0], v[1]}][v[2]] },
+		"a=2,1", "b=1,2", "c=0,1,2")
 	v := f.view()
 	var got []string
 	for _, cell := range v.Pictures[0].Cells {
@@ -162,7 +163,8 @@ func TestSearchOutputsMarkAChoiceOutsideTheBestRows(t *testing.T) {
 	}
 	got := []any{v.Folds[1].InSample, v.Folds[1].OutOfSample, len(v.Neighbors), v.Neighbors[1].Values}
 	want := []any{
-		resultCell{"+2,970.00", "2 trades"}, resultCell{"-30.00", "1 trade"}, 2, []string{"stopLossBps=29 in place of 30"},
+		resultCell{"+2,970.00", "2 trades"}, resultCell{"-30.00", "1 trade"},
+		2, []string{"stopLossBps=29 in place of 30"},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the second fold and the neighbors (-want +got):\n%s", diff)
@@ -211,7 +213,9 @@ func TestSearchMapLabels(t *testing.T) {
 			t.Errorf("threeDigits(%v): want %s, got %s", v, want, got)
 		}
 	}
-	for values, want := range map[string]string{"10 -5 9.5": "[-5 9.5 10]", "1d 4h 30m": "[30m 4h 1d]", "b 1 a": "[b 1 a]"} {
+	for values, want := range map[string]string{
+		"10 -5 9.5": "[-5 9.5 10]", "1d 4h 30m": "[30m 4h 1d]", "b 1 a": "[b 1 a]",
+	} {
 		got := strings.Fields(values)
 		sortQuantities(got)
 		if fmt.Sprint(got) != want {

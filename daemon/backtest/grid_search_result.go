@@ -2,6 +2,7 @@ package backtest
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -44,6 +45,11 @@ type SearchResult struct {
 type SearchedMarket struct {
 	Name     string    `json:"name"`
 	Settings []Setting `json:"settings"`
+	// Files, Kind, Rows and Digest are as in [DataSummary]. Rows leaves out the lead-in.
+	Files  []string `json:"files,omitempty"`
+	Kind   Kind     `json:"kind"`
+	Rows   int      `json:"rows"`
+	Digest string   `json:"digest,omitempty"`
 }
 
 // Period is a part of the recording, in Unix milliseconds.
@@ -184,8 +190,16 @@ func (s *Search) found(parts []part, results []Result) (*SearchResult, error) {
 		c := &f.Chosen[i]
 		c.Row = 1 + slices.IndexFunc(f.Tried, func(t Tried) bool { return t.candidate == c.candidate })
 	}
+	if flaw := f.Rank.flaw(&f.Chosen[0].Before); flaw != "" {
+		f.Warnings = []Warning{{
+			Code: poorChoice, Message: fmt.Sprintf("the chosen setting has no good result in sample (%s)", flaw),
+		}}
+	}
 	return f, m.err
 }
+
+// poorChoice is the code of the warning that the best setting in sample has a [flaw].
+const poorChoice = "choice"
 
 // periodOf returns what follows the lead-in, as --from and --to select it.
 func periodOf(d *Data) Period {

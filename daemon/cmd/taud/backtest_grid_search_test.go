@@ -151,7 +151,8 @@ func TestSearchPageAgreesWithSingleBacktests(t *testing.T) {
 			rows += fmt.Sprintf(row, 1_700_000_000_000+1000*i, 100+float64(i*7%13)/5)
 		}
 		put(t, dir, "prices.csv", rows)
-		args := []string{"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", filepath.Join(dir, "prices.csv")}
+		data := filepath.Join(dir, "prices.csv")
+		args := []string{"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", data}
 		file := filepath.Join(dir, "search.html")
 		code, stdout, stderr := runCLI(t, append(args, "--set", "strategy.signal.bandBps=0,10", "--html", file)...)
 		fold := regexp.MustCompile(`out of sample  (.*) to (.*): the best so far \((.*)\) made [+-]?(.*)`).
@@ -162,7 +163,7 @@ func TestSearchPageAgreesWithSingleBacktests(t *testing.T) {
 		}
 		page := readText(t, file)
 		headline, _, _ := strings.Cut(stdout, " (")
-		for _, want := range []string{headline, fold[1] + " to " + fold[2], "economics.capital"} {
+		for _, want := range []string{headline, fold[1] + " to " + fold[2], "prices.csv"} {
 			if !strings.Contains(page, want) {
 				t.Errorf("%s: want %q on the page", kind, want)
 			}
@@ -175,5 +176,29 @@ func TestSearchPageAgreesWithSingleBacktests(t *testing.T) {
 		if !strings.Contains(stdout, " 280 ") {
 			t.Errorf("%s: want 280 rows from %s to %s, got %s%s", kind, inSample[1], inSample[2], stdout, stderr)
 		}
+	}
+}
+
+func TestSearchHasItsWarningsInEveryOutput(t *testing.T) {
+	dir := folder(t)
+	file := filepath.Join(dir, "search.html")
+	args := []string{"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", "sp500-daily",
+		"--to", "2001-01-01", "--html", file, "--set", "risk.stopLossBps=2,3,4"}
+	_, table, _ := runCLI(t, args...)
+	_, asJSON, _ := runCLI(t, append(args, "--json")...)
+	code, _, stderr := runCLI(t, append(args, "--csv")...)
+	if code != 0 {
+		t.Fatalf("want a search, got %d, %s", code, stderr)
+	}
+	outputs := map[string]string{"table": table, "JSON": asJSON, "page": readText(t, file), "CSV's stderr": stderr}
+	for name, output := range outputs {
+		for _, want := range []string{"spec.risk.stopLossBps", "spec.tick.interval is"} {
+			if !strings.Contains(output, want) {
+				t.Errorf("%s: want %q, got %.2000s", name, want, output)
+			}
+		}
+	}
+	if want := "(and 2 more like it, with other numbers)"; !strings.Contains(table, want) {
+		t.Errorf("want %q, got %s", want, table)
 	}
 }
