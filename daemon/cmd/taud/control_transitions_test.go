@@ -52,13 +52,12 @@ func (m *controlledAgents) cli(args ...string) string {
 	return stdout + stderr
 }
 
-// post returns the status and the body of the response. page is the path of the page that sends it.
-func (m *controlledAgents) post(url, page, body string) (int, string) {
+// post returns the status and the body of the response. A button sends the token.
+func (m *controlledAgents) post(url, body string, isButton bool) (int, string) {
 	r, _ := http.NewRequestWithContext(m.t.Context(), http.MethodPost, "http://"+url, strings.NewReader(body))
-	if page != "" {
+	if isButton {
 		r.Header.Set("Authorization", "Bearer "+m.token)
 		r.Header.Set("Taud-Nonce", rand.Text())
-		r.Header.Set("Referer", "http://"+m.listen+page)
 	}
 	response, err := http.DefaultClient.Do(r)
 	if err != nil {
@@ -83,7 +82,7 @@ func (m *controlledAgents) enter(state controlcmd.State) {
 	waitFor(m.t, "a position", func() bool {
 		_, holds := m.head()
 		if !holds {
-			m.post(m.inbox+"/btc/"+m.inboxKey, "", "want=long")
+			m.post(m.inbox+"/btc/"+m.inboxKey, "want=long", false)
 		}
 		return holds
 	})
@@ -118,10 +117,8 @@ func TestCommandLineAndPageFollowTheTableLong(t *testing.T) {
 			continue
 		}
 		selection := "--agent=btc"
-		page := "/btc/"
 		if c.Several {
 			selection = "--all"
-			page = "/"
 		}
 		m.enter(c.From)
 		check("taud", c, regexp.MustCompile("btc, .*").FindString(m.cli(string(c.Command), selection)))
@@ -129,7 +126,8 @@ func TestCommandLineAndPageFollowTheTableLong(t *testing.T) {
 			continue
 		}
 		m.enter(c.From)
-		status, response := m.post(m.listen+"/btc/control", page, fmt.Sprintf(`{"action":%q}`, c.Command))
+		body := fmt.Sprintf(`{"action":%q,"endsHalt":%t}`, c.Command, !c.Several)
+		status, response := m.post(m.listen+"/btc/control", body, true)
 		if status != http.StatusOK {
 			t.Errorf("the page: want the status 200 for %+v, got %d", c, status)
 		}

@@ -35,11 +35,11 @@ const control = (() => {
     keepFocus(adopt);
   }
 
-  // send posts an action to the page at the relative URL base, and calls each with every response: a line of JSON.
-  async function send(base, action, id, each) {
+  // send posts a body to the page at the relative URL base, and calls each with every response: a line of JSON.
+  async function send(base, body, each) {
     const token = store.taudToken;
     const response = await fetch(`${base}control?${zoneQuery}`, {
-      method: "POST", referrerPolicy: "same-origin", body: JSON.stringify({ action, id }), signal: AbortSignal.timeout(45000),
+      method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(45000),
       headers: { Authorization: `Bearer ${token}`, "Taud-Nonce": crypto.getRandomValues(new Uint32Array(4)).join("-") },
     });
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
@@ -65,8 +65,8 @@ const control = (() => {
     if (r.done && !r.id && agent.standing.state === "Running") return false; // it was resumed meanwhile
     return standing === (r.standing ??= standing);
   }
-  // press sends an action to the agent of a request, or else to all of this page, and shows each response as it arrives.
-  async function press(action, request) {
+  // press sends a body to the agent of a request, or else to all of this page, and shows each response as it arrives.
+  async function press(body, request) {
     const waiting = agents.filter(a => !request || a.url === request.url)
       .map(({ url, market }) => ({ url, market, id: request?.id, element: make("p", `${market}: Waiting for the agent…`) }));
     showResults(waiting);
@@ -75,17 +75,18 @@ const control = (() => {
       r.element.className = r.done ? "" : "failed";
       r.element.replaceChildren(make("b", `${r.market}, ${clock(r.at, { second: "2-digit" })}: `), r.text.replace(/^./, c => c.toUpperCase()));
     }
-    await send(request?.url ?? "", action, request?.id, show).catch(() => { /* the next line reports it */ });
+    await send(request?.url ?? "", { ...body, id: request?.id }, show).catch(() => { /* the next line reports it */ });
     for (const { url } of waiting.filter(r => !r.at)) show({ url, text: "The agent did not respond, so the result is unknown. Check taud status." });
     if (waiting.some(r => r.locked)) check();
   }
   // on makes a button send its action: to the agent of the request that about returns, or else to all. question may ask first.
-  function on(action, { question, about } = {}) {
+  // Only a sale with endsHalt overrules a halt.
+  function on(action, { question, about, endsHalt } = {}) {
     const button = byID(action);
     button.addEventListener("click", async () => {
       if (button.ariaBusy || question && !confirm(question())) return;
       button.ariaBusy = "true";
-      await press(action, about?.());
+      await press({ action, endsHalt }, about?.());
       byID("result").scrollIntoView({ block: "nearest" });
       button.ariaBusy = null;
     });

@@ -11,8 +11,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/url"
-	"path"
 	"strings"
 	"sync"
 	"time"
@@ -95,7 +93,8 @@ func (t *Token) admit(r *http.Request, stateDir string) (int, error) {
 }
 
 // Control serves the buttons. It takes {"action":"approve","id":ID}, the same with deny, or the
-// action pause or flatten alone, and returns a command.Response. Register it for POST only.
+// action pause or flatten alone, and returns a command.Response. A flatten skips a halted agent, unless
+// it has "endsHalt":true. Register the handler for POST only.
 // With the query "check", it only reports whether the request's token works.
 func (p *Page) Control() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -120,9 +119,6 @@ func (p *Page) control(r *http.Request) (status int, _ command.Response) {
 	if err != nil {
 		return http.StatusBadRequest, command.Response{Text: explain.Sentences("nothing was done", err.Error())}
 	}
-	if request.Control == controlcmd.Flatten && p.InPortfolio && !fromOwnPage(r) {
-		request.Argument = controlcmd.UnlessHalted
-	}
 	// A halted agent restarts to take a request, which cancels the contexts of its HTTP requests.
 	response, err := p.ask(context.WithoutCancel(r.Context()), request)
 	if err != nil {
@@ -141,22 +137,13 @@ func (p *Page) ask(ctx context.Context, request command.Request) (command.Respon
 	return command.Ask(ctx, p.StateDir, request, p.pressed)
 }
 
-// fromOwnPage reports whether a request for /NAME/control comes from the page /NAME/. The overview
-// sends the same request to every agent. A request that names no page counts as the overview's, so
-// that a browser which hides the referrer ends no halt by accident.
-func fromOwnPage(r *http.Request) bool {
-	from, err := url.Parse(r.Referer())
-	target, _, _ := strings.Cut(r.RequestURI, "?") // r.URL has lost the agent's name
-	own := path.Dir(target)
-	return err == nil && own != "/" && strings.HasSuffix(path.Clean(from.Path), own)
-}
-
 // parseControl parses a button's request. It rejects resume, and also halt, which would turn the
 // stops off.
 func parseControl(body io.Reader) (command.Request, error) {
 	var in struct {
-		Action string `json:"action"`
-		ID     string `json:"id"`
+		Action   string `json:"action"`
+		ID       string `json:"id"`
+		EndsHalt bool   `json:"endsHalt"`
 	}
 	d := json.NewDecoder(body)
 	d.DisallowUnknownFields()
@@ -168,6 +155,8 @@ func parseControl(body io.Reader) (command.Request, error) {
 		return command.Request{Approve: in.ID, By: "dashboard"}, nil
 	case in.Action == "deny" && in.ID != "":
 		return command.Request{Deny: in.ID, By: "dashboard"}, nil
+	case v == controlcmd.Flatten && in.ID == "" && !in.EndsHalt:
+		return command.Request{Control: v, Argument: controlcmd.UnlessHalted}, nil
 	case (v == controlcmd.Pause || v == controlcmd.Flatten) && in.ID == "":
 		return command.Request{Control: v}, nil
 	}

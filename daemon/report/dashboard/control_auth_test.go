@@ -92,12 +92,10 @@ func TestControlNeedsTheTokenAndItsOwnOriginAndCountsOnce(t *testing.T) {
 }
 
 func TestControlOfAFaultedAgentIsQueuedAndAnsweredAtOnce(t *testing.T) {
-	for referrer, want := range map[string]string{
-		"http://example.com/sol/":        "",
-		"http://example.com/proxy/sol/":  "",
-		"http://example.com/":            controlcmd.UnlessHalted,
-		"http://example.com/parasol/?a=": controlcmd.UnlessHalted,
-		"":                               controlcmd.UnlessHalted,
+	for body, want := range map[string]string{
+		`{"action":"flatten","endsHalt":true}`:  "",
+		`{"action":"flatten","endsHalt":false}`: controlcmd.UnlessHalted,
+		`{"action":"flatten"}`:                  controlcmd.UnlessHalted,
 	} {
 		token, secret := newToken()
 		dir := t.TempDir()
@@ -105,11 +103,9 @@ func TestControlOfAFaultedAgentIsQueuedAndAnsweredAtOnce(t *testing.T) {
 			halt := &v1alpha1.HaltReport{By: v1alpha1.HaltByDaemon, EndsWith: v1alpha1.HaltEndsWithRetry}
 			return report.Status{Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Halt: halt}}
 		}
-		body := strings.NewReader(`{"action":"flatten"}`)
-		r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/sol/control?zone=Europe/Rome", body)
+		r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/sol/control", strings.NewReader(body))
 		r.Header.Set("Authorization", "Bearer "+secret)
 		r.Header.Set("Taud-Nonce", "1")
-		r.Header.Set("Referer", referrer)
 		w := httptest.NewRecorder()
 		options := dashboard.Options{Token: token, StateDir: dir, Status: faulted, InPortfolio: true}
 		dashboard.New(options).Control().ServeHTTP(w, r)
@@ -121,7 +117,7 @@ func TestControlOfAFaultedAgentIsQueuedAndAnsweredAtOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		if pending, err := inbox.Pending(); err != nil || len(pending) != 1 || pending[0].Argument != want {
-			t.Errorf("from %q: want a flatten with the argument %q, got %+v and %v", referrer, want, pending, err)
+			t.Errorf("%s: want a flatten with the argument %q, got %+v and %v", body, want, pending, err)
 		}
 	}
 }
