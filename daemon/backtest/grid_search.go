@@ -61,7 +61,7 @@ type Recording struct {
 
 // Candidate is one configuration in a search.
 type Candidate struct {
-	// Values are those of Search.Keys.
+	// Values are those of Search.Keys, as the outputs name them: see Shown.
 	Values []string
 	// Agents has one for each of Search.Markets.
 	Agents []Agent

@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report/trades"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 // ShownRows is how many of the best candidates a table shows. WriteCSV and JSON have all.
@@ -65,7 +66,11 @@ func (f *SearchResult) Print(w io.Writer) error {
 	}
 	b.WriteString("\n")
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)
-	cells := func(all ...string) { fmt.Fprint(t, strings.Join(all, "\t")+"\t") }
+	cells := func(all ...string) {
+		for _, text := range all {
+			fmt.Fprint(t, inLine(text), "\t")
+		}
+	}
 	// The ranking metric is the first result column, and the only metric shown for the in-sample
 	// part.
 	others := slices.DeleteFunc([]Rank{"net", "return", "sharpe", "drawdown"}, func(k Rank) bool { return k == f.Rank })
@@ -193,10 +198,22 @@ func field(f *float64) string {
 	return strconv.FormatFloat(*f, 'f', -1, 64)
 }
 
+// textCells returns a user's values as cells that a spreadsheet won't take for formulas. A negative
+// number stays a number.
+func textCells(values []string) []string {
+	cells := slices.Clone(values)
+	for i, value := range values {
+		if _, err := strconv.ParseFloat(value, 64); err != nil {
+			cells[i] = trades.Cell(value)
+		}
+	}
+	return cells
+}
+
 // WriteCSV writes all candidates in the order of Tried.
 func (f *SearchResult) WriteCSV(w io.Writer) error {
 	c := csv.NewWriter(w)
-	header := slices.Clone(f.Keys)
+	header := textCells(f.Keys)
 	for _, part := range []string{"out_of_sample_", "in_sample_"} {
 		for _, name := range []string{
 			"net", "hold", "trades", "won", "max_drawdown_bps", "ended", "return", "sharpe", "sortino", "calmar",
@@ -215,7 +232,7 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 	}
 	_ = c.Write(append(header, "probed", "probe_warning")) // Flush keeps the error
 	for _, t := range f.Tried {
-		row := slices.Clone(t.Values)
+		row := textCells(t.Values)
 		for _, r := range []*Result{&t.OutOfSample, &t.InSample} {
 			row = append(row, r.Net.String(), field(&r.BuyAndHold), strconv.Itoa(r.Trades), strconv.Itoa(r.Won),
 				strconv.FormatInt(r.MaxDrawdownBps, 10), strconv.Itoa(r.Ended), field(&r.Return), field(r.Sharpe),
@@ -232,7 +249,7 @@ func (f *SearchResult) WriteCSV(w io.Writer) error {
 		if t.Probed != nil {
 			probed = strconv.FormatBool(*t.Probed)
 		}
-		_ = c.Write(append(row, probed, t.ProbeWarning))
+		_ = c.Write(append(row, probed, trades.Cell(t.ProbeWarning)))
 	}
 	c.Flush()
 	return c.Error()
@@ -258,10 +275,13 @@ func (f *SearchResult) describePeriod(p Period) string {
 func describe(keys, values []string) string {
 	all := make([]string, len(keys))
 	for i, key := range keys {
-		all[i] = key + "=" + values[i]
+		all[i] = key + "=" + inLine(values[i])
 	}
 	return strings.Join(all, " ")
 }
+
+// inLine escapes all that would let a value leave its line or its cell.
+func inLine(text string) string { return strings.ReplaceAll(terminal.Line(text), "\t", `\t`) }
 
 // gain formats a net result for a sentence, with its currency if that is known.
 func (f *SearchResult) gain(v fixed.Value) string {

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"k8s.io/utils/ptr"
@@ -27,6 +28,9 @@ const (
 	envPathEnd  = "].value"
 )
 
+// hidden stands for a value that may be a secret.
+const hidden = "(hidden)"
+
 var (
 	secretName = regexp.MustCompile(
 		`(?i)key|token|secret|pass|auth|cred|private|mnemonic|cookie|account|(^|_)(pw|pwd|pin|user|login)($|_)`)
@@ -42,9 +46,35 @@ func shownValue(name, value, dir string) string {
 	_, err := os.Stat(filepath.Join(dir, value))
 	isLongNumber := len(value) > longestNumber && strings.Trim(value, "0123456789") == ""
 	if secretName.MatchString(name) || isLongNumber || err != nil && !plainValue.MatchString(value) {
-		return "(hidden)"
+		return hidden
 	}
 	return value
+}
+
+// Shown returns how the outputs of a search name the value that c has for a key. If the value holds
+// something that a single backtest hides, they name only its place in the flag's list, which is
+// given from 0.
+func (c *Candidate) Shown(key, value string, place int) string {
+	if slices.ContainsFunc(c.Agents, func(a Agent) bool { return setsSecret(key, a.Config) }) {
+		return fmt.Sprintf("(hidden %d)", place+1)
+	}
+	return value
+}
+
+// setsSecret reports whether the field at key is or contains a value of c that [settings] hides.
+func setsSecret(key string, c *config.Config) bool {
+	key = strings.TrimPrefix(key, "spec.")
+	sets := func(path string) bool {
+		return path == key || strings.HasPrefix(path, key+".") || strings.HasPrefix(path, key+"[")
+	}
+	for i, assignment := range c.Strategy.Env {
+		name, value, _ := strings.Cut(assignment, "=")
+		if (sets(envPath+name+envPathEnd) || sets(fmt.Sprint(envPath, i, envPathEnd))) &&
+			shownValue(name, value, c.Strategy.Dir) == hidden {
+			return true
+		}
+	}
+	return c.Resource.Spec.Strategy.HTTP != nil && sets("strategy.http.url")
 }
 
 // settings returns the market, strategy, sizing, costs and limits of c, including defaults. A limit that is off is

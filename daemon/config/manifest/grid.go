@@ -112,11 +112,20 @@ func (g *Grid) Varied() (keys []string) {
 
 // At returns combination i. The last key varies fastest.
 func (g *Grid) At(i int) []Setting {
-	i = g.index(i)
 	all := make([]Setting, len(g.keys))
-	for k, v := range slices.Backward(g.values) {
-		all[k] = Setting{Key: g.keys[k], Value: v[i%len(v)]}
-		i /= len(v)
+	for k, place := range g.Places(i) {
+		all[k] = Setting{Key: g.keys[k], Value: g.values[k][place]}
 	}
 	return all
+}
+
+// Places returns where each value of combination i stands in the list of its flag, from 0.
+func (g *Grid) Places(i int) []int {
+	i = g.index(i)
+	places := make([]int, len(g.keys))
+	for k, v := range slices.Backward(g.values) {
+		places[k] = i % len(v)
+		i /= len(v)
+	}
+	return places
 }

@@ -59,11 +59,11 @@ func (l *List) record(t *Trade) []string {
 		proceeds = ""
 	}
 	return []string{
-		cell(string(t.Status)), Time(t.EntryMS), Time(t.ExitMS), cell(l.Base), cell(l.Quote), t.Qty.String(),
+		Cell(string(t.Status)), Time(t.EntryMS), Time(t.ExitMS), Cell(l.Base), Cell(l.Quote), t.Qty.String(),
 		t.Sold.String(), Price(t.Entry), Price(t.Exit), t.Cost.String(), proceeds, t.Fees.String(),
-		t.BaseFees.String(), t.Gas.String(), t.Net.String(), t.Burned.String(), cell(t.Reason), cell(t.BuyOrders),
-		cell(t.SellOrders), cell(l.Name), cell(l.Mode), cell(t.Note), tick(t.EntryTick), cell(t.EntryWhy),
-		cell(t.ExitWhy), t.Joined.String(), t.Left.String(), t.WrittenOff.String(),
+		t.BaseFees.String(), t.Gas.String(), t.Net.String(), t.Burned.String(), Cell(t.Reason), Cell(t.BuyOrders),
+		Cell(t.SellOrders), Cell(l.Name), Cell(l.Mode), Cell(t.Note), tick(t.EntryTick), Cell(t.EntryWhy),
+		Cell(t.ExitWhy), t.Joined.String(), t.Left.String(), t.WrittenOff.String(),
 	}
 }
 
@@ -95,9 +95,9 @@ func Price(v fixed.Value) string {
 	return v.String()
 }
 
-// cell returns text that a spreadsheet won't take for a formula: see OWASP's "CSV Injection". Many
+// Cell returns text that a spreadsheet won't take for a formula: see OWASP's "CSV Injection". Many
 // split a line at semicolons too, so each such part is checked.
-func cell(text string) string {
+func Cell(text string) string {
 	parts := strings.Split(line(text), ";")
 	for i, part := range parts {
 		if strings.IndexAny(strings.TrimLeft(part, ` "`), "=+-@") == 0 {
