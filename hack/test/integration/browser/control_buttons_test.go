@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -66,6 +67,9 @@ func TestButtonsInABrowser(t *testing.T) {
 			r := nextRequest(t, inbox)
 			if got := string(r.Control) + "/" + r.Approve + "/" + r.Deny; got != want {
 				t.Errorf("%s: expected the request %q, found %q", id, want, got)
+			}
+			if skips := id == "flatten" && path == "/"; (r.Argument == controlcmd.UnlessHalted) != skips {
+				t.Errorf("%s on %s: expected to skip a halted agent: %t, found %+v", id, path, skips, r)
 			}
 			must(inbox.Done(r, command.Response{Done: true, Text: "taken"}))
 			until(`document.getElementById("result").textContent.endsWith(": Taken")`)
