@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/numeral"
 )
 
 // none is the index of a column that the file lacks.
@@ -51,7 +53,7 @@ var (
 // normalize reduces "<OPEN>", "Open_Time", "AAPL.Open" and "1. open" to open, opentime, open and open.
 func normalize(name string) string {
 	name = strings.ToLower(name)
-	if number, rest := cutDigits(name); number != "" && strings.HasPrefix(rest, ". ") { // Alpha Vantage
+	if number, rest := numeral.CutDigits(name); number != "" && strings.HasPrefix(rest, ". ") { // Alpha Vantage
 		name = rest[2:]
 	}
 	prefix, last, _ := strings.Cut(name, ".")

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/datetime"
+	"github.com/taudaemon/taudaemon/daemon/sys/numeral"
 )
 
 // headRows is how many rows are examined to detect the format.
@@ -34,7 +36,7 @@ type table struct {
 	// lone is the column of a file's only number, if no header calls it a price.
 	lone         int
 	decimalComma bool
-	times        timeParser
+	times        datetime.Parser
 	// literalMS is set if ts_ms starts near 0, as in synthetic data. No unit is detected then.
 	literalMS bool
 
@@ -218,7 +220,7 @@ func (t *table) timeText(fields []string) string {
 		return at(fields, t.time)
 	}
 	clock := at(fields, t.clock)
-	if digits, rest := cutDigits(clock); rest == "" && len(digits)%2 == 1 { // 930 is 09:30
+	if digits, rest := numeral.CutDigits(clock); rest == "" && len(digits)%2 == 1 { // 930 is 09:30
 		clock = "0" + clock
 	}
 	return at(fields, t.time) + " " + clock
@@ -317,14 +319,14 @@ func (t *table) reserve() {
 }
 
 func (t *table) readTime(line int, field string) (int64, error) {
-	var s stamp
+	var s datetime.Stamp
 	var ok bool
 	if t.literalMS {
 		ms, err := strconv.ParseInt(field, 10, 64)
-		s = stamp{ms, "Unix milliseconds"}
-		ok = err == nil && ms < lastMS
+		s = datetime.Stamp{MS: ms, Notation: "Unix milliseconds"}
+		ok = err == nil && ms < datetime.LastMS
 	} else {
-		s, ok = t.times.parse(field)
+		s, ok = t.times.Parse(field)
 	}
 	if !ok && scientific.MatchString(field) {
 		return 0, t.roundedTimes(line, field)
@@ -334,15 +336,15 @@ func (t *table) readTime(line int, field string) (int64, error) {
 			"time: expected a Unix time or a date such as 2024-01-31 17:00:00+01:00, found %s; fix or delete the line",
 			quote(field))
 	}
-	if s.notation != t.notation {
-		t.notation = s.notation
-		t.notes.add("times are " + s.notation)
+	if s.Notation != t.notation {
+		t.notation = s.Notation
+		t.notes.add("times are " + s.Notation)
 	}
 	// A jump of a month against the rows' direction suggests a misread date format. Check now,
 	// because sorting would hide it.
-	if seen := &t.sequence; t.times.order != unknownOrder && seen.count > 1 {
+	if seen := &t.sequence; t.times.Order != datetime.UnknownOrder && seen.count > 1 {
 		const month = 27 * 24 * 3600 * 1000
-		step := s.ms - seen.lastMS
+		step := s.MS - seen.lastMS
 		before := seen.lastMS - seen.firstMS
 		if step < -month && before > 0 || step > month && before < 0 {
 			return 0, refuse(t.name, line,
@@ -350,7 +352,7 @@ func (t *table) readTime(line int, field string) (int64, error) {
 				quote(field))
 		}
 	}
-	return s.ms, nil
+	return s.MS, nil
 }
 
 func (t *table) readPrices(r *row, fields []string) error {

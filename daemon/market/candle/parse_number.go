@@ -8,11 +8,12 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/numeral"
 )
 
 // missing reports whether a field is one of the usual spellings of no value.
 func missing(field string) bool {
-	if field != "" && isDigit(field[0]) {
+	if field != "" && numeral.IsDigit(field[0]) {
 		return false
 	}
 	switch strings.ToLower(field) {
@@ -22,44 +23,13 @@ func missing(field string) bool {
 	return false
 }
 
-func isDigit(c byte) bool { return '0' <= c && c <= '9' }
-
-// cutDigits splits s after its leading digits.
-func cutDigits(s string) (digits, rest string) {
-	i := 0
-	for i < len(s) && isDigit(s[i]) {
-		i++
-	}
-	return s[:i], s[i:]
-}
-
 // decimal is a number of at least 0, without leading and trailing zeros.
 type decimal struct{ whole, fraction string }
 
 // parseDecimal reads digits with an optional point and exponent.
 func parseDecimal(s string) (d decimal, ok bool) {
-	d.whole, s = cutDigits(s)
-	if strings.HasPrefix(s, ".") {
-		d.fraction, s = cutDigits(s[1:])
-	}
-	if d.whole == "" && d.fraction == "" {
-		return d, false
-	}
-	if s != "" {
-		if s[0] != 'e' && s[0] != 'E' {
-			return d, false
-		}
-		exponent, err := strconv.ParseInt(s[1:], 10, 8)
-		if err != nil {
-			return d, false
-		}
-		padding := strings.Repeat("0", int(max(exponent, -exponent)))
-		digits := padding + d.whole + d.fraction + padding
-		point := len(padding) + len(d.whole) + int(exponent)
-		d.whole = digits[:point]
-		d.fraction = digits[point:]
-	}
-	return decimal{strings.TrimLeft(d.whole, "0"), strings.TrimRight(d.fraction, "0")}, true
+	d.whole, d.fraction, ok = numeral.Split(s)
+	return d, ok
 }
 
 // volume returns a copy of the digits, so that a candle does not keep its row's text in memory.
@@ -73,14 +43,6 @@ func (d decimal) volume() Volume {
 	return Volume(d.whole + "." + d.fraction)
 }
 
-// digitsValue returns the number that at most 19 digits spell.
-func digitsValue(digits string) (n uint64) {
-	for i := range len(digits) {
-		n = 10*n + uint64(digits[i]-'0')
-	}
-	return n
-}
-
 // unitsOfDigit is the worth of a digit in a fixed.Value, by its place after the point.
 var unitsOfDigit = [fixed.Digits + 1]uint64{1e9, 1e8, 1e7, 1e6, 1e5, 1e4, 1e3, 100, 10, 1}
 
@@ -90,7 +52,7 @@ func (d decimal) rounded() (fixed.Value, bool) {
 		return 0, false
 	}
 	fraction := d.fraction[:min(len(d.fraction), fixed.Digits)]
-	units := digitsValue(d.whole)*unitsOfDigit[0] + digitsValue(fraction)*unitsOfDigit[len(fraction)]
+	units := numeral.Value(d.whole)*unitsOfDigit[0] + numeral.Value(fraction)*unitsOfDigit[len(fraction)]
 	if len(d.fraction) > fixed.Digits && d.fraction[fixed.Digits] >= '5' {
 		units++
 	}

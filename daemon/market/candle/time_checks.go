@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/datetime"
 )
 
 // roundedMS is the step of Unix times that have been rounded to seven digits or fewer. Excel keeps six.
@@ -22,7 +24,7 @@ type timeDoubts struct {
 
 	// other reads the dates with the year first, until it is ruled out. path and otherPath are the
 	// sums of the steps from row to row, in our reading and in that one.
-	other           timeParser
+	other           datetime.Parser
 	ruledOut        bool
 	otherMS         int64
 	path, otherPath float64
@@ -34,19 +36,19 @@ func (t *table) observeTime(line int, field string, ms int64) {
 	if t.sequence.count == 0 {
 		d.line = line
 		d.field = field
-		d.other.order = yearFirst
+		d.other.Order = datetime.YearFirst
 	}
 	d.exact = d.exact || ms%roundedMS != 0
 	d.offHour = d.offHour || ms%time.Hour.Milliseconds() != 0
 	if d.ruledOut {
 		return
 	}
-	other, ok := d.other.date(field)
+	other, ok := d.other.Date(field)
 	if t.sequence.count > 0 {
 		d.path += float64(max(ms-t.sequence.lastMS, t.sequence.lastMS-ms))
-		d.otherPath += float64(max(other.ms-d.otherMS, d.otherMS-other.ms))
+		d.otherPath += float64(max(other.MS-d.otherMS, d.otherMS-other.MS))
 	}
-	d.otherMS = other.ms
+	d.otherMS = other.MS
 	d.ruledOut = !ok || d.otherPath > 100*d.path
 }
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/records"
+	"github.com/taudaemon/taudaemon/daemon/sys/datetime"
 	"github.com/taudaemon/taudaemon/daemon/sys/span"
 )
 
@@ -96,15 +96,15 @@ func moment(text string, now time.Time) (ms int64, ok bool) {
 	}
 	word, timeOfDay, _ := strings.Cut(text, " ")
 	if back, named := map[string]time.Duration{"today": 0, "yesterday": day}[strings.ToLower(word)]; named {
-		return candle.ParseTime(strings.TrimSpace(now.Add(-back).Format(time.DateOnly) + " " + timeOfDay))
+		return datetime.Parse(strings.TrimSpace(now.Add(-back).Format(time.DateOnly) + " " + timeOfDay))
 	}
 	if ms, ok := age(strings.TrimSuffix(text, " ago")); ok {
 		return now.UnixMilli() - ms, true
 	}
-	if ms, ok := candle.ParseTime(text); ok {
+	if ms, ok := datetime.Parse(text); ok {
 		return ms, true
 	}
-	ms, ok = candle.ParseTime(now.AddDate(0, 0, 2).Format(time.DateOnly) + " " + text)
+	ms, ok = datetime.Parse(now.AddDate(0, 0, 2).Format(time.DateOnly) + " " + text)
 	for ms > now.UnixMilli() { // A zone can put the time of day on another date.
 		ms -= day.Milliseconds()
 	}

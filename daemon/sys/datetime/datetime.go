@@ -1,4 +1,5 @@
-package candle
+// Package datetime reads a time in any notation that a price file or a flag may have.
+package datetime
 
 import (
 	"regexp"
@@ -6,81 +7,84 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/numeral"
 )
 
-// stamp is a parsed time.
-type stamp struct {
-	ms int64
-	// notation names how the time was written, for the notes.
-	notation string
+// Stamp is a parsed time.
+type Stamp struct {
+	MS int64
+	// Notation names how the time was written, for the notes.
+	Notation string
 }
 
-// dayOrder is the order of day and month in a date that ends with the year.
-type dayOrder uint8
+// DayOrder is the order of day and month in a date that ends with the year.
+type DayOrder uint8
 
+// The orders of a date.
 const (
-	unknownOrder dayOrder = iota
-	dayFirst
-	monthFirst
-	// yearFirst has a year of two digits. It only serves to find files that are ambiguous.
-	yearFirst
+	UnknownOrder DayOrder = iota
+	DayFirst
+	MonthFirst
+	// YearFirst has a year of two digits. It only serves to find files that are ambiguous.
+	YearFirst
 )
 
-// firstMS and lastMS are the start of the years 1800 and 2200. A time outside them is a misread number.
+// firstMS and LastMS are the start of the years 1800 and 2200. A time outside them is a misread number.
 const (
 	firstMS = -5_364_662_400_000
-	lastMS  = 7_258_118_400_000
+	LastMS  = 7_258_118_400_000
 )
 
-// ParseTime returns the Unix time in milliseconds of a time in any notation that a price file may have. It
+// Parse returns the Unix time in milliseconds of a time in any notation that a price file may have. It
 // rejects a date such as 01/02/2026, whose order of day and month is unknown.
-func ParseTime(s string) (ms int64, ok bool) {
-	t, ok := new(timeParser).parse(s)
-	return t.ms, ok
+func Parse(s string) (ms int64, ok bool) {
+	t, ok := new(Parser).Parse(s)
+	return t.MS, ok
 }
 
-// timeParser reads times in one order of day and month.
-type timeParser struct {
-	order dayOrder
+// Parser reads times in one order of day and month.
+type Parser struct {
+	Order DayOrder
 	// The next row is likely of the same day, so only what follows prefix needs to be read, by
 	// clockLayout. prefix is empty if the latest date had no time of day.
 	prefix, clockLayout string
-	day                 stamp
+	day                 Stamp
 }
 
-// parse reads a Unix time, or a date with an optional time of day and zone.
-func (p *timeParser) parse(s string) (stamp, bool) {
+// Parse reads a Unix time, or a date with an optional time of day and zone.
+func (p *Parser) Parse(s string) (Stamp, bool) {
 	if (len(s) == 8 || len(s) == 12 || len(s) == 14) && s >= "18" && s < "22" {
 		// Try a compact date such as 20240131 first. As Unix times, such numbers are before 1977 or
 		// after 2500.
-		if t, ok := p.date(s); ok {
+		if t, ok := p.Date(s); ok {
 			return t, true
 		}
 	}
-	if d, ok := parseDecimal(s); ok {
-		return unixTime(d)
+	if whole, fraction, ok := numeral.Split(s); ok {
+		return unixTime(whole, fraction)
 	}
-	return p.date(s)
+	return p.Date(s)
 }
 
 // unixTime detects the unit by magnitude, row by row: some archives changed it over the years.
-func unixTime(d decimal) (stamp, bool) {
-	n := int64(digitsValue(d.whole))
-	var t stamp
+func unixTime(whole, fraction string) (Stamp, bool) {
+	n := int64(numeral.Value(whole))
+	var t Stamp
 	switch {
-	case len(d.whole) > 19 || n < 1e8: // a row number, or a spreadsheet's day number
+	case len(whole) > 19 || n < 1e8: // a row number, or a spreadsheet's day number
 		return t, false
 	case n < 1e10:
-		ms := int64(digitsValue((d.fraction + "000")[:3]))
-		t = stamp{1000*n + ms, "Unix seconds"}
+		ms := int64(numeral.Value((fraction + "000")[:3]))
+		t = Stamp{1000*n + ms, "Unix seconds"}
 	case n < 1e14:
-		t = stamp{n, "Unix milliseconds"}
+		t = Stamp{n, "Unix milliseconds"}
 	case n < 1e17:
-		t = stamp{n / 1e3, "Unix microseconds"}
+		t = Stamp{n / 1e3, "Unix microseconds"}
 	default:
-		t = stamp{n / 1e6, "Unix nanoseconds"}
+		t = Stamp{n / 1e6, "Unix nanoseconds"}
 	}
-	return t, t.ms < lastMS
+	return t, t.MS < LastMS
 }
 
 // Each part of a date has its own list of layouts, because files have every combination.
@@ -90,10 +94,10 @@ var (
 	}
 	// A year of two digits is accepted only with slashes. With other separators, it is often the first field.
 	dateLayouts = [...][]string{
-		unknownOrder: plainDates,
-		dayFirst:     slices.Concat(plainDates, []string{"2/1/2006", "2.1.2006", "2-1-2006", "2/1/06"}),
-		monthFirst:   slices.Concat(plainDates, []string{"1/2/2006", "1.2.2006", "1-2-2006", "1/2/06"}),
-		yearFirst:    {"06/1/2", "06 Jan 2"},
+		UnknownOrder: plainDates,
+		DayFirst:     slices.Concat(plainDates, []string{"2/1/2006", "2.1.2006", "2-1-2006", "2/1/06"}),
+		MonthFirst:   slices.Concat(plainDates, []string{"1/2/2006", "1.2.2006", "1-2-2006", "1/2/06"}),
+		YearFirst:    {"06/1/2", "06 Jan 2"},
 	}
 	clockLayouts = []string{"15:04:05", "15:04", "", "15", "150405", "1504"}
 	// halfDayLayouts are followed by AM or PM.
@@ -123,7 +127,7 @@ func shortMonth(date string) string {
 	}
 	words := strings.FieldsFunc(date, func(r rune) bool { return strings.ContainsRune(" ,-", r) })
 	for i, word := range words {
-		if !isDigit(word[0]) {
+		if !numeral.IsDigit(word[0]) {
 			words[i] = word[:min(len(word), 3)]
 		}
 	}
@@ -146,8 +150,8 @@ const (
 	withZone    = "dates with a time zone, converted to UTC"
 )
 
-// date reads a date with an optional time of day and zone.
-func (p *timeParser) date(s string) (stamp, bool) {
+// Date reads a date with an optional time of day and zone.
+func (p *Parser) Date(s string) (Stamp, bool) {
 	if clock, ok := strings.CutPrefix(s, p.prefix); ok && p.prefix != "" {
 		if t, ok := p.day.at(p.clockLayout, clock); ok {
 			return t, true
@@ -156,23 +160,23 @@ func (p *timeParser) date(s string) (stamp, bool) {
 	m := dateParts.FindStringSubmatch(s)
 	if m == nil {
 		month, err := time.Parse("2006-01", s)
-		t := stamp{month.UnixMilli(), withoutZone}
-		return t, err == nil && p.order != yearFirst && t.inRange()
+		t := Stamp{month.UnixMilli(), withoutZone}
+		return t, err == nil && p.Order != YearFirst && t.inRange()
 	}
 	clock := strings.ToUpper(m[3])
 	offset := m[5]
 	if len(offset) == 2 || strings.Index(offset, ":") == 2 { // time.Parse needs +01 for +1
 		offset = offset[:1] + "0" + offset[1:]
 	}
-	day, _, isDay := parseAny(dateLayouts[p.order], shortMonth(m[1]))
+	day, _, isDay := parseAny(dateLayouts[p.Order], shortMonth(m[1]))
 	clockLayout, isClock := findClockLayout(clock)
 	_, offsetLayout, isOffset := parseAny(offsetLayouts, offset)
 	if !isDay || !isClock || !isOffset {
-		return stamp{}, false
+		return Stamp{}, false
 	}
-	p.day = stamp{day.UnixMilli(), withoutZone}
+	p.day = Stamp{day.UnixMilli(), withoutZone}
 	if strings.TrimSpace(m[4]+offset+m[6]) != "" {
-		p.day.notation = withZone
+		p.day.Notation = withZone
 	}
 	p.clockLayout = clockLayout + m[4] + offsetLayout + m[6]
 	p.prefix = ""
@@ -186,55 +190,10 @@ func (p *timeParser) date(s string) (stamp, bool) {
 const yearZeroMS = -62_167_219_200_000
 
 // at returns a time of day, with its zone, on the day that begins at s.
-func (s stamp) at(layout, clock string) (stamp, bool) {
+func (s Stamp) at(layout, clock string) (Stamp, bool) {
 	t, err := time.ParseInLocation(layout, clock, time.UTC)
-	s.ms += t.UnixMilli() - yearZeroMS
+	s.MS += t.UnixMilli() - yearZeroMS
 	return s, err == nil && s.inRange()
 }
 
-func (s stamp) inRange() bool { return s.ms >= firstMS && s.ms < lastMS }
-
-// isTime reports whether s is a time in either order of day and month.
-func isTime(s string) bool {
-	_, day := (&timeParser{order: dayFirst}).parse(s)
-	_, month := (&timeParser{order: monthFirst}).parse(s)
-	return day || month
-}
-
-// detectDayOrder finds the first date that can only be read in one order of day and month.
-func (t *table) detectDayOrder() error {
-	ambiguous := ""
-	ambiguousLine := 0
-	byDay := timeParser{order: dayFirst}
-	byMonth := timeParser{order: monthFirst}
-	for line, row := range t.body() {
-		field := t.timeText(row)
-		_, day := byDay.parse(field)
-		_, month := byMonth.parse(field)
-		if !day && !month {
-			continue
-		}
-		if _, ok := ParseTime(field); ok {
-			break
-		}
-		switch {
-		case !month:
-			t.times.order = dayFirst
-			t.notes.add("dates have the day before the month")
-			return nil
-		case !day:
-			t.times.order = monthFirst
-			t.notes.add("dates have the month before the day")
-			return nil
-		case ambiguous == "":
-			ambiguous = field
-			ambiguousLine = line
-		}
-	}
-	if ambiguous != "" {
-		return refuse(t.name, ambiguousLine,
-			"%s may have the day or the month first, and no other row decides it; write dates as 2024-01-31",
-			quote(ambiguous))
-	}
-	return nil
-}
+func (s Stamp) inRange() bool { return s.MS >= firstMS && s.MS < LastMS }
