@@ -19,8 +19,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/leasetest"
 )
 
 func TestDaemonReadsTheWholePolicyOnlyAfterAChange(t *testing.T) {
@@ -40,8 +40,7 @@ func TestDaemonReadsTheWholePolicyOnlyAfterAChange(t *testing.T) {
 			return next.RoundTrip(req)
 		})
 	})
-	api, err := lease.NewClient(cfg, w.ns, desired.ChildName(agentName))
-	w.must(err)
+	api := leasetest.NewPolicyReader(t, cfg, w.ns, desired.ChildName(agentName))
 	(&fleet{t: t, ctx: w.ctx}).eventually("a poll without a get", func(ctx context.Context) (bool, error) {
 		gets = 0
 		_, err := api.RiskPolicy(ctx)

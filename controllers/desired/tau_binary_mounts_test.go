@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
@@ -33,7 +33,7 @@ func TestPodOfTheBinaryIsThatOfTheGoldenFile(t *testing.T) {
 func TestDaemonIsToldWhereTheBinaryIsAndHowToUseIt(t *testing.T) {
 	td := withBinary()
 	c := configOf(t, render(t, td))
-	if c.Engine.Type != config.EngineBoth || c.Engine.FileProtocol || c.Engine.KernelOnly ||
+	if c.Engine.Type != configtest.EngineBoth || c.Engine.FileProtocol || c.Engine.KernelOnly ||
 		c.Paths.TauBin != "/usr/bin/tau" || c.Paths.TauRoot != "/opt/tau" ||
 		c.Engine.BinaryField != "spec.engine.tau.path" || c.Engine.RootField != "spec.engine.tau.image" {
 		t.Errorf("found %+v %s", c.Engine, c.Paths.TauBin)
@@ -42,11 +42,11 @@ func TestDaemonIsToldWhereTheBinaryIsAndHowToUseIt(t *testing.T) {
 		ClaimName: "tau", Path: "/tau", Protocol: v1alpha1.ProtocolFile, Runs: v1alpha1.RunsKernel,
 	}}
 	c = configOf(t, render(t, td))
-	if c.Engine.Type != config.EngineTau || !c.Engine.FileProtocol || !c.Engine.KernelOnly ||
+	if c.Engine.Type != configtest.EngineTau || !c.Engine.FileProtocol || !c.Engine.KernelOnly ||
 		c.Paths.TauBin != "/tau" || c.Engine.RootField != "spec.engine.tau.claimName" {
 		t.Errorf("found %+v %s", c.Engine, c.Paths.TauBin)
 	}
-	if c := configOf(t, render(t, sample())); c.Engine.Type != config.EngineEmbedded || c.Paths.TauBin != "" {
+	if c := configOf(t, render(t, sample())); c.Engine.Type != configtest.EngineEmbedded || c.Paths.TauBin != "" {
 		t.Errorf("found %+v %s", c.Engine, c.Paths.TauBin)
 	}
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
@@ -99,7 +98,7 @@ func TestLiveAgentHasItsCredentialsAndAPaperAgentNone(t *testing.T) {
 			if needs := paper.Template.Needs; needs != "" {
 				t.Errorf("Paper: expected no volume with a Secret, found %q", needs)
 			}
-			if c := configOf(t, paper); c.Mode != config.ModePaper || c.Venue.Live != nil {
+			if c := configOf(t, paper); c.Mode != configtest.ModePaper || c.Venue.Live != nil {
 				t.Errorf("Paper: expected the simulated venue alone, found %+v", c.Venue)
 			}
 		})
@@ -298,12 +297,12 @@ func TestExchangesAreAskedByTheRecipesOfTheDocs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	configured := func(market, exchanges string) []config.Source {
+	configured := func(market, exchanges string) *configtest.Config {
 		return configOf(t, render(t, configtest.Resource(`{metadata: {name: a, namespace: b}, spec: {market: `+market+
-			`, oracle: {exchanges: [`+exchanges+`]}, economics: {tradeQuantity: "1"}}}`))).Oracle.Sources
+			`, oracle: {exchanges: [`+exchanges+`]}, economics: {tradeQuantity: "1"}}}`)))
 	}
 	for market, exchanges := range map[string]string{"ETH/USD": "Bitstamp, Coinbase, Kraken", "ETH/USDT": "Binance"} {
-		for _, s := range configured(market, exchanges) {
+		for _, s := range configured(market, exchanges).Oracle.Sources {
 			recipe := "- name: " + s.Name + "\n"
 			if s.HTTP.Time != "" {
 				recipe += "  maxAge: 60s\n" // the resource's default
@@ -318,7 +317,7 @@ func TestExchangesAreAskedByTheRecipesOfTheDocs(t *testing.T) {
 		}
 	}
 	for market, pair := range map[string]string{"BTC/USD": "XBTUSD", "SOL/EUR": "SOLEUR", "ETH/BTC": "ETHXBT"} {
-		if url := configured(market, "Kraken")[0].HTTP.URL; !strings.HasSuffix(url, "?pair="+pair) {
+		if url := configured(market, "Kraken").Oracle.Sources[0].HTTP.URL; !strings.HasSuffix(url, "?pair="+pair) {
 			t.Errorf("%s: expected the pair %s, found %s", market, pair, url)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
-	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
 func TestAnotherArchiveIsAnEditThatRollsThePodAndSellsNothing(t *testing.T) {
@@ -18,7 +18,7 @@ func TestAnotherArchiveIsAnEditThatRollsThePodAndSellsNothing(t *testing.T) {
 	if p := plan.Decide(s.Observed()); p.Template.Digest == s.Observed().PodDigest() {
 		t.Error("expected another template, found the pod's")
 	}
-	if config.Digest(s.TD) != config.Digest(before) {
+	if !configtest.SameDigest(s.TD, before) {
 		t.Error("expected the same digest, found another: a RiskPolicy that requires an archive would sell")
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/taudaemon/taudaemon/controllers"
-	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/hack/test/harness/daemontest"
 )
 
 const daemonIntro = `[Monitoring](../kubernetes/monitoring.md) shows how
@@ -33,7 +33,7 @@ one agent.
 `
 
 func metricsPage() (string, error) {
-	daemon, err := metricsTable(report.AllMetrics(), "taud_")
+	daemon, err := metricsTable(daemontest.Metrics(), "taud_")
 	if err != nil {
 		return "", err
 	}

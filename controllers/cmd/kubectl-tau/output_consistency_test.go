@@ -1,18 +1,12 @@
 package main
 
 import (
-	"bufio"
-	"encoding/json"
-	"net/http"
-	"net/http/httptest"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -20,12 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 	operator "github.com/taudaemon/taudaemon/controllers/status"
-	"github.com/taudaemon/taudaemon/daemon/explain"
-	"github.com/taudaemon/taudaemon/daemon/explain/status"
-	"github.com/taudaemon/taudaemon/daemon/mcp"
-	"github.com/taudaemon/taudaemon/daemon/report"
-	"github.com/taudaemon/taudaemon/daemon/report/dashboard"
-	"github.com/taudaemon/taudaemon/daemon/report/history"
+	"github.com/taudaemon/taudaemon/hack/test/harness/daemontest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/screentest"
 )
 
@@ -33,13 +22,14 @@ import (
 type figures map[string]string
 
 func TestEveryScreenShowsTheSameFigures(t *testing.T) {
-	agent := func(base, equity, lost string, p v1alpha1.PositionReport) report.Status {
-		return report.Status{Name: base, Mode: "Live", Market: base + "/USD", Equity: equity, Report: &v1alpha1.Report{
+	agent := func(base, equity, lost string, p v1alpha1.PositionReport) daemontest.Status {
+		r := &v1alpha1.Report{
 			Phase: v1alpha1.PhaseRunning, Healthy: true, Capital: "500", Position: p,
 			Losses: &v1alpha1.LossReport{
 				MaxLossPerDay: "30", MaxTotalLoss: "150", LostInDay: lost, LostInTotal: "-5", Reserved: "0", Left: "9",
 			},
-		}}
+		}
+		return daemontest.Status{Name: base, Mode: "Live", Market: base + "/USD", Equity: equity, Report: r}
 	}
 	down := agent("ETH", "438.24", "2", v1alpha1.PositionReport{
 		Quantity: "1", Cost: "300", Value: "233.24", RealizedPnL: "5", PnL: "-61.76", PnLToday: "-9",
@@ -50,7 +40,7 @@ func TestEveryScreenShowsTheSameFigures(t *testing.T) {
 	unsure := agent("SOL", "505", "0", up.Report.Position)
 	unsure.Report.UnresolvedOrder = &v1alpha1.UnresolvedOrder{ID: "3f9c"}
 	headings := []string{"EQUITY", "HELD", "OPEN PNL", "TODAY", "PNL", "DAILY LIMIT USED"}
-	for total, agents := range map[string][]report.Status{
+	for total, agents := range map[string][]daemontest.Status{
 		"438.24|233.24|-66.76|-9|-61.76|2 of 30":                {down},
 		"505|0|0|+4|+5|20 of 30":                                {up},
 		"943.24|233.24|-66.76|-5|-56.76|22 of 60":               {down, up},
@@ -189,30 +179,28 @@ func statesOf(t *testing.T, scene *plantest.Scene) map[string]string {
 	observed := scene.Observed()
 	scene.TD.Status = *operator.Compute(observed, plan.Decide(observed), operator.Result{})
 	v := &view{TauDaemon: scene.TD, report: *scene.Report}
-	agents := []report.Status{{Name: "eth", Mode: "Paper", Market: "ETH/USD", Report: scene.Report}}
-	page := dashboard.New(dashboard.Options{Status: func() report.Status { return agents[0] }})
-	var taud, all, one strings.Builder
-	succeed(t, new(report.Summarize(agents)).Print(&taud))
+	agents := []daemontest.Status{{Name: "eth", Mode: "Paper", Market: "ETH/USD", Report: scene.Report}}
+	taud := daemontest.StatusTable(t, agents)
+	var all, one strings.Builder
 	succeed(t, list(&all, []*view{v}, false, 0, scene.Now))
 	succeed(t, describe(&one, v, scene.Now))
 	heading := func(table string) []string { return strings.Fields(strings.Split(table, "\n")[0]) }
-	if diff := cmp.Diff(heading(taud.String()), heading(all.String())); diff != "" {
+	if diff := cmp.Diff(heading(taud), heading(all.String())); diff != "" {
 		t.Errorf("columns (-taud status +kubectl tau status):\n%s", diff)
 	}
 	return map[string]string{
 		"kubectl get":             string(scene.TD.Status.State),
 		"kubectl tau status":      firstRow(all.String())["STATE"],
 		"kubectl tau status NAME": strings.TrimSuffix(heading(one.String())[1], ","),
-		"taud status":             firstRow(taud.String())["STATE"],
-		"the dashboard":           pageFigures(t, page.Events())["STATE"],
-		"get_status":              toolFigures(t, agents)["STATE"],
+		"taud status":             firstRow(taud)["STATE"],
+		"the dashboard":           daemontest.AgentPage(t, agents[0])["STATE"],
+		"get_status":              daemontest.StatusTool(t, agents)["STATE"],
 	}
 }
 
 // screensOf returns what each screen shows as the sum of the agents.
-func screensOf(t *testing.T, agents []report.Status) map[string]figures {
+func screensOf(t *testing.T, agents []daemontest.Status) map[string]figures {
 	var views []*view
-	var members []dashboard.Member
 	for _, s := range agents {
 		td := live(s.Name, 0)
 		td.Spec.Market = v1alpha1.Market(s.Market)
@@ -220,24 +208,20 @@ func screensOf(t *testing.T, agents []report.Status) map[string]figures {
 		td.Status.Position.Quantity = s.Report.KnownQuantity()
 		td.Status.Losses = s.Report.Losses
 		views = append(views, &view{TauDaemon: td, report: *s.Report})
-		page := dashboard.New(dashboard.Options{Market: s.Market, Status: func() report.Status { return s }})
-		members = append(members, dashboard.Member{Status: page.Status, Page: func() *dashboard.Page { return page }})
 	}
-	var taud, totals, rows strings.Builder
-	succeed(t, new(report.Summarize(agents)).Print(&taud))
+	taud := daemontest.StatusTable(t, agents)
+	var totals, rows strings.Builder
 	succeed(t, printTotals(&totals, views, false, time.Now()))
 	succeed(t, list(&rows, views, false, 0, time.Now()))
-	mux := http.NewServeMux()
-	dashboard.HandlePortfolio(mux, members, func() []report.Other { return nil }, nil)
 	all := map[string]figures{
-		"taud status":          lastRow(taud.String()),
+		"taud status":          lastRow(taud),
 		"the plugin's total":   completeTotals(totals.String()),
-		"the portfolio's page": pageFigures(t, mux),
-		"get_status":           toolFigures(t, agents),
+		"the portfolio's page": daemontest.PortfolioPage(t, agents),
+		"get_status":           daemontest.StatusTool(t, agents),
 	}
 	if len(agents) == 1 {
 		all["the plugin's row"] = firstRow(rows.String())
-		all["the agent's page"] = pageFigures(t, members[0].Page().Events())
+		all["the agent's page"] = daemontest.AgentPage(t, agents[0])
 	}
 	return all
 }
@@ -278,69 +262,4 @@ func lastRow(table string) figures {
 		row[lines[0][at[0]:at[1]]] = cell.FindString(lines[len(lines)-1][at[0]:])
 	}
 	return row
-}
-
-// pageFigures reads the first event of a dashboard.
-func pageFigures(t *testing.T, events http.Handler) figures {
-	server := httptest.NewServer(events)
-	defer server.Close()
-	response, err := http.Get(server.URL + "/events")
-	succeed(t, err)
-	defer response.Body.Close()
-	body := bufio.NewReader(response.Body)
-	_, err = body.ReadString('{')
-	succeed(t, err)
-	succeed(t, body.UnreadByte())
-	var page struct {
-		Headline string
-		Money    struct {
-			Equity      string
-			Facts, Bars []struct{ Name, Value, Text string }
-		}
-	}
-	succeed(t, json.NewDecoder(body).Decode(&page))
-	headings := figures{
-		"Today": "TODAY", "Since start": "PNL", "Invested": "HELD", "Daily loss limit": "DAILY LIMIT USED",
-	}
-	shown := figures{"EQUITY": page.Money.Equity, "STATE": regexp.MustCompile(`\w+`).FindString(page.Headline)}
-	for _, each := range slices.Concat(page.Money.Facts, page.Money.Bars) {
-		shown[headings[each.Name]] = each.Value + strings.TrimSuffix(each.Text, " used")
-	}
-	return shown
-}
-
-// toolFigures calls get_status of MCP, and formats its exact amounts.
-func toolFigures(t *testing.T, agents []report.Status) figures {
-	urls := map[string]string{}
-	options := mcp.Options{Find: func(market string) (mcp.Link, error) {
-		return &mcp.Remote{StatusURL: urls[market]}, nil
-	}}
-	for _, s := range agents {
-		bodies := map[string]any{"/statusz": s, "/ticks": history.Response{Ticks: make([]history.Tick, 1)}}
-		port := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			_ = json.NewEncoder(w).Encode(bodies[r.URL.Path])
-		}))
-		t.Cleanup(port.Close)
-		urls[s.Market] = port.URL
-		urls[""] = port.URL
-		options.Markets = append(options.Markets, s.Market)
-	}
-	near, far := sdk.NewInMemoryTransports()
-	_, err := mcp.New(options).Connect(t.Context(), far, nil)
-	succeed(t, err)
-	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(), near, nil)
-	succeed(t, err)
-	defer session.Close()
-	result, err := session.CallTool(t.Context(), &sdk.CallToolParams{Name: "get_status"})
-	succeed(t, err)
-	var got struct {
-		Markets []struct{ Agent struct{ State string } }
-		Total   status.Amounts
-	}
-	succeed(t, json.Unmarshal([]byte(result.Content[0].(*sdk.TextContent).Text), &got))
-	shown := figures{"STATE": got.Markets[0].Agent.State}
-	for i, cell := range got.Total.Cells(explain.UnitsOf("ETH/USD")) {
-		shown[status.Headings[i]] = cell
-	}
-	return shown
 }

@@ -1,25 +1,17 @@
 package main
 
 import (
-	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/venue/transcript"
+	"github.com/taudaemon/taudaemon/hack/test/harness/daemontest"
 )
 
 func TestBundleFetchesUnreadResponsesAndNoErrorPage(t *testing.T) {
 	const saved = `{"calls":[{"method":"Do"}]}`
 	dir := t.TempDir()
-	file := filepath.Join(dir, transcript.UnreadFile)
-	if err := os.WriteFile(file, []byte(saved), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	file := daemontest.SaveUnread(t, dir, saved)
 	for folder, want := range map[string]string{dir: saved, t.TempDir(): `{"calls":[]}`, file: ""} {
-		server := httptest.NewServer(transcript.UnreadHandler(folder))
-		got, err := get(t.Context(), server.URL)
-		server.Close()
+		got, err := get(t.Context(), daemontest.ServeUnread(t, folder))
 		if string(got) != want || (err != nil) != (want == "") {
 			t.Errorf("want %q, or else an error, got %q and %v", want, got, err)
 		}

@@ -23,7 +23,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/candletest"
@@ -452,10 +451,7 @@ func (i *internet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path == "/0/public/Ticker":
 		_, _ = fmt.Fprintf(w, `{"error":[],"result":{%q:{"a":["%d","1","1"],"b":["%[2]d","1","1"]}}}`, pair, price)
 	case r.URL.Path == "/0/public/OHLC":
-		(&candletest.Exchange{Now: time.Now, At: func(ms int64) (candle.Candle, bool) {
-			const p = price * fixed.One
-			return candle.Candle{MS: ms, Open: p, High: p, Low: p, Close: p}, true
-		}}).ServeHTTP(w, r)
+		(&candletest.Exchange{Now: time.Now, At: candletest.Flat(price * fixed.One)}).ServeHTTP(w, r)
 	case r.URL.Path == "/0/public/Time":
 		_, _ = fmt.Fprintf(w, `{"error":[],"result":{"unixtime":%d}}`, now.Unix())
 	default:

@@ -15,6 +15,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/leasetest"
 )
 
 // The benchmark fails if the fleet misses one of these goals, or if a daemon loses its Lease while
@@ -37,7 +38,7 @@ const patience = 90 * time.Second
 
 // startTogether starts the daemons, and sets the kill switch when three quarters of them have
 // started.
-func startTogether(t *testing.T, o *operator, daemons []*daemon) {
+func startTogether(t *testing.T, o *operator, daemons []*leasetest.Daemon) {
 	t.Helper()
 	c := envtest.Client(t)
 	policies := items(t, &v1alpha1.RiskPolicyList{})
@@ -48,23 +49,25 @@ func startTogether(t *testing.T, o *operator, daemons []*daemon) {
 		})
 	}
 	m := newMeter(t, map[string]int{"operator": o.cmd.Process.Pid, "the daemons": os.Getpid()})
-	runDaemons(t, daemons)
-	time.Sleep(cadence * 3 / 4)
+	leasetest.Run(t, daemons)
+	time.Sleep(leasetest.Cadence * 3 / 4)
 	sent := time.Now()
 	setKillSwitch(`"Pause"`)
 	fmt.Printf("setting the kill switch took %.1f s\n", time.Since(sent).Seconds())
-	expectAll(t, daemons, "read the kill switch", (*daemon).paused, killSwitchTime)
+	expectAll(t, daemons, "read the kill switch", (*leasetest.Daemon).Paused, killSwitchTime)
 	setKillSwitch("null")
-	expectAll(t, daemons, "began to trade", (*daemon).trading, patience)
+	expectAll(t, daemons, "began to trade", (*leasetest.Daemon).Trading, patience)
 	// Each first report causes a status, an anchor, commands and Events.
-	time.Sleep(cadence)
+	time.Sleep(leasetest.Cadence)
 	o.awaitIdle()
 	m.end("the common start, a daemon", len(daemons))
 	expectFewFailures(t)
 }
 
 // expectAll waits until the condition holds for all daemons at once, which must be within the goal.
-func expectAll(t *testing.T, daemons []*daemon, what string, holds func(*daemon) bool, goal time.Duration) {
+func expectAll(
+	t *testing.T, daemons []*leasetest.Daemon, what string, holds func(*leasetest.Daemon) bool, goal time.Duration,
+) {
 	t.Helper()
 	begun := time.Now()
 	missing := len(daemons)
@@ -82,9 +85,9 @@ func expectAll(t *testing.T, daemons []*daemon, what string, holds func(*daemon)
 // takeFailures prints what has failed since its last call, and reports whether that is within the
 // goals.
 func takeFailures() bool {
-	failedPolls, allPolls := polls.take()
-	failedWrites, allWrites := writes.take()
-	lost := lostLeases.Swap(0)
+	failedPolls, allPolls := leasetest.Polls.Take()
+	failedWrites, allWrites := leasetest.Writes.Take()
+	lost := leasetest.LostLeases.Swap(0)
 	fmt.Printf("  %d of %d polls and %d of %d writes of a Lease failed, and %d Leases were lost\n",
 		failedPolls, allPolls, failedWrites, allWrites, lost)
 	return lost == 0 && 100*failedPolls <= failedPercent*allPolls && 100*failedWrites <= failedPercent*allWrites
@@ -113,9 +116,9 @@ func watchReports(t *testing.T, title string, o *operator, informer int) cost {
 	})
 	reconciled := o.metric(reconciles)
 	allocated := o.metric(allocations)
-	reports := writes.succeeded.Load()
+	reports := leasetest.Writes.Succeeded()
 	time.Sleep(v1alpha1.FigureInterval) // Each status is written about once in this time.
-	reports = writes.succeeded.Load() - reports
+	reports = leasetest.Writes.Succeeded() - reports
 	allocated = (o.metric(allocations) - allocated) / float64(reports)
 	reconciled = o.metric(reconciles) - reconciled
 	millicores := m.end(title+", a report", int(reports))
@@ -136,12 +139,12 @@ func upgrade(t *testing.T, o *operator, informer int, atRest cost) {
 	o.version++
 	o.start()
 	await(t, "an upgrade of each agent", func() bool {
-		time.Sleep(cadence / 2) // A list of all agents is expensive.
+		time.Sleep(leasetest.Cadence / 2) // A list of all agents is expensive.
 		return !slices.ContainsFunc(items(t, &v1alpha1.TauDaemonList{}), func(td client.Object) bool {
 			return !meta.IsStatusConditionFalse(td.(*v1alpha1.TauDaemon).Status.Conditions, v1alpha1.ConditionUpToDate)
 		})
 	})
-	time.Sleep(cadence) // The new operator asks each daemon for a proof from the head in its status.
+	time.Sleep(leasetest.Cadence) // The new operator asks each daemon for a proof from the head in its status.
 	o.awaitIdle()
 	ratio := watchReports(t, "during an upgrade", o, informer).bytesPerReport / atRest.bytesPerReport
 	if ratio > upgradeAllocations {
@@ -152,7 +155,7 @@ func upgrade(t *testing.T, o *operator, informer int, atRest cost) {
 
 // freezeAPIServer stops the API server for a while. The operator exits when it loses its
 // leadership, so it is started again, and adds its own start to the load.
-func freezeAPIServer(t *testing.T, o *operator, daemons []*daemon) {
+func freezeAPIServer(t *testing.T, o *operator, daemons []*leasetest.Daemon) {
 	t.Helper()
 	server, found := newMeter(t, nil).pids["kube-apiserver"]
 	if !found {
@@ -166,24 +169,24 @@ func freezeAPIServer(t *testing.T, o *operator, daemons []*daemon) {
 	if *freeze > leadershipTime {
 		await(t, "the operator's exit", o.revive) // It first tries to release its Lease, which needs the server.
 	}
-	expectAll(t, daemons, "were back", (*daemon).trading, recoveryTime)
+	expectAll(t, daemons, "were back", (*leasetest.Daemon).Trading, recoveryTime)
 	takeFailures()
 	fmt.Println("for the duration of a Lease after that")
-	time.Sleep(leaseDuration)
+	time.Sleep(leasetest.LeaseDuration)
 	expectFewFailures(t)
 	o.awaitIdle()
 }
 
 // deleteAgents deletes flat Live agents, each of which must first confirm that it holds nothing.
-func deleteAgents(t *testing.T, daemons []*daemon) {
+func deleteAgents(t *testing.T, daemons []*leasetest.Daemon) {
 	t.Helper()
 	c := envtest.Client(t)
-	inParallel(t, len(daemons), func(i int) error { return c.Delete(t.Context(), daemons[i].agent.DeepCopy()) })
-	expectAll(t, daemons, "let their deletion finish", func(d *daemon) bool {
-		return apierrors.IsNotFound(c.Get(t.Context(), client.ObjectKeyFromObject(d.agent), &v1alpha1.TauDaemon{}))
+	inParallel(t, len(daemons), func(i int) error { return c.Delete(t.Context(), daemons[i].Agent.DeepCopy()) })
+	expectAll(t, daemons, "let their deletion finish", func(d *leasetest.Daemon) bool {
+		return apierrors.IsNotFound(c.Get(t.Context(), client.ObjectKeyFromObject(d.Agent), &v1alpha1.TauDaemon{}))
 	}, deletionTime)
 	for _, d := range daemons {
-		if td := (&v1alpha1.TauDaemon{}); c.Get(t.Context(), client.ObjectKeyFromObject(d.agent), td) == nil {
+		if td := (&v1alpha1.TauDaemon{}); c.Get(t.Context(), client.ObjectKeyFromObject(d.Agent), td) == nil {
 			t.Errorf("%s is still there, as %s: %+v", td.Name, td.Status.State,
 				meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionReady))
 		}

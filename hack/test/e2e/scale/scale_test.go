@@ -30,9 +30,9 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/hack/programs"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/leasetest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
@@ -154,11 +154,9 @@ func comparePolls(t *testing.T) {
 		return c.Get(t.Context(), client.ObjectKeyFromObject(policy), &v1alpha1.RiskPolicy{})
 	})
 	m.end("a get of a policy", reads)
-	var clients []*lease.Client
+	var clients []leasetest.PolicyReader
 	for range reads {
-		api, err := lease.NewClient(envtest.Config(t), policy.GetNamespace(), "unused")
-		must(t, err)
-		clients = append(clients, api)
+		clients = append(clients, leasetest.NewPolicyReader(t, envtest.Config(t), policy.GetNamespace(), "unused"))
 	}
 	poll := func(title string) {
 		m := newMeter(t, nil)

@@ -22,6 +22,13 @@ type Exchange struct {
 	At func(ms int64) (candle.Candle, bool)
 }
 
+// Flat returns the candles of a market whose price never moves.
+func Flat(price fixed.Value) func(ms int64) (candle.Candle, bool) {
+	return func(ms int64) (candle.Candle, bool) {
+		return candle.Candle{MS: ms, Open: price, High: price, Low: price, Close: price}, true
+	}
+}
+
 // Wave is a market for Exchange.At whose price rises and falls every 24 minutes. No two of a
 // candle's prices are equal.
 func Wave(ms int64) (candle.Candle, bool) {
