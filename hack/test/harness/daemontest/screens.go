@@ -56,7 +56,9 @@ func pageOf(s Status) *dashboard.Page {
 func pageFigures(t *testing.T, events http.Handler) Figures {
 	server := httptest.NewServer(events)
 	defer server.Close()
-	response, err := http.Get(server.URL + "/events")
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL+"/events", nil)
+	succeed(t, err)
+	response, err := server.Client().Do(request)
 	succeed(t, err)
 	defer response.Body.Close()
 	body := bufio.NewReader(response.Body)

@@ -33,8 +33,9 @@ const (
 
 // These count what all daemons did. Each write of a Lease but the first is a renewal with a report.
 var (
-	Polls, Writes Outcomes
-	LostLeases    atomic.Int64
+	Polls      Outcomes
+	Writes     Outcomes
+	LostLeases atomic.Int64
 )
 
 // Outcomes counts requests.
