@@ -41,7 +41,7 @@ linters:
       rules:
         # Pure packages: what they compute depends on their arguments alone.
         pure:
-          files: ["**/daemon/{fixed,core}/*.go", "**/daemon/core/*/*.go", "**/daemon/tau/lang/*.go", "**/controllers/{desired,plan,status,witness}/*.go", "!**/*_test.go"]
+          files: ["**/daemon/{fixed,core}/*.go", "**/daemon/core/*/*.go", "**/daemon/internal/loop/watch/*.go", "**/daemon/tau/lang/*.go", "**/controllers/{desired,plan,status,witness}/*.go", "!**/*_test.go"]
           deny:
             - {pkg: os, desc: "pure packages read no files"}
             - {pkg: net, desc: "pure packages use no network"}
@@ -72,7 +72,7 @@ linters:
   exclusions:
     generated: strict
     rules:
-      - path-except: daemon/(fixed|core|ledger|tau/lang)/|controllers/(desired|plan|status|witness)/
+      - path-except: daemon/(fixed|core|internal/loop/watch|ledger|tau/lang)/|controllers/(desired|plan|status|witness)/
         linters: [forbidigo]
       - path: daemon/ledger/ # writes files, and names some by the time; floats are forbidden there all the same
         text: time\.
@@ -81,9 +81,9 @@ linters:
         linters: [contextcheck]
       - text: admit->validate # the CRD's rules run in memory, within a cost budget
         linters: [contextcheck]
-      - path: daemon/prove/ # explores in memory
+      - path: daemon/internal/prove/ # explores in memory
         linters: [contextcheck]
-      - path: hack/test/model/fencing/ # the linter misses unexported methods behind a generic interface
+      - path: daemon/test/model/fencing/ # the linter misses unexported methods behind a generic interface
         linters: [unused]
       - source: defer .*\.Close\(\) # what was written is closed by hand
         linters: [errcheck]

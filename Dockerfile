@@ -18,7 +18,7 @@ RUN --mount=type=cache,target=/var/cache/go GOCACHE=/var/cache/go \
 
 FROM build AS build-demo-exchange
 RUN --mount=type=cache,target=/var/cache/go GOCACHE=/var/cache/go \
-    hack/go build -ldflags "-s -w" -o /out/ ./hack/demo/exchange
+    hack/go build -ldflags "-s -w" -o /out/ ./daemon/test/fake/exchange
 
 FROM scratch AS demo-exchange
 COPY --from=build-demo-exchange /out/exchange /

@@ -3,7 +3,7 @@
 version: 2
 updates:
   - package-ecosystem: gomod
-    directories: [/, /hack/cluster/parts, /hack/image, /hack/test/integration, /hack/tools, /hack/tools/*]
+    directories: [/, /hack/cluster/parts, /hack/image, /daemon/test/integration, /hack/tools, /hack/tools/*]
     schedule: {interval: weekly}
     cooldown: {default-days: 7}
     groups:
@@ -14,7 +14,7 @@ updates:
         patterns: ["*"]
         exclude-patterns: [k8s.io/*, sigs.k8s.io/*]
   - package-ecosystem: npm
-    directories: [/hack/linters, /hack/test/integration/browser, /hack/test/integration/evm]
+    directories: [/hack/linters, /daemon/test/integration/browser, /daemon/test/integration/evm]
     schedule: {interval: monthly}
     cooldown: {default-days: 7}
   - package-ecosystem: pip

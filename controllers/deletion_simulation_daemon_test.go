@@ -165,7 +165,7 @@ func (d *fakeDaemon) obeyUser() {
 	}
 }
 
-// acquire follows daemon/lease/takeover_rules.go. A daemon with an API key first waits until it is cleared.
+// acquire follows daemon/internal/lease/takeover_rules.go. A daemon with an API key first waits until it is cleared.
 func (d *fakeDaemon) acquire(lease *coordinationv1.Lease) bool {
 	cleared := strings.HasPrefix(d.commandsOn(lease).ClearedLease, v1alpha1.Clearance(lease.UID, ""))
 	if d.hasAPIKey() && lease.Labels[v1alpha1.LabelAccount] != "" && !cleared {

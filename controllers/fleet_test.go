@@ -19,8 +19,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/test/leasetest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/leasetest"
 )
 
 func TestDaemonReadsTheWholePolicyOnlyAfterAChange(t *testing.T) {

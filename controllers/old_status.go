@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 )
 
 // correctOldStatus corrects what earlier releases have stored in a status. It runs before anything

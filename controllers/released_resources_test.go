@@ -22,8 +22,8 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/daemon/test/released"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/released"
 )
 
 // restore creates recorded resources with their status, and returns their namespace. The API server gives

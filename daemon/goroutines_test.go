@@ -13,7 +13,7 @@ import (
 func TestAgentStartsGoroutinesOnlyThroughPackageTask(t *testing.T) {
 	bare := regexp.MustCompile(`(?m)^\s*go \S+\(|sync\.WaitGroup|errgroup\.`)
 	// These never run beside another agent: commands of their own, a pod's Lease, and fakes.
-	exempt := regexp.MustCompile(`^(sys/task|cmd|backtest|prove|lease|tau/process/double)/|test/|_test\.go$`)
+	exempt := regexp.MustCompile(`^(sys/task|cmd|internal/(backtest|prove|lease))/|^test/|_test\.go$`)
 	err := filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || exempt.MatchString(path) {
 			return err

@@ -5,7 +5,7 @@
 // Do not edit a shipped spec without need, not even a comment. The daemon compares the digests of
 // the files at its start. If one has changed, all specs start again from their initial state. An
 // agent that holds a position first closes it under the earlier specs, and buys nothing until then:
-// see daemon/agent/edit_deferral.go.
+// see daemon/internal/agent/edit_deferral.go.
 // If the earlier specs can't run with the new version or settings, the position is sold.
 //
 // The tests compare each spec with a model in Go. The models follow the description in the file's

@@ -4,7 +4,7 @@
 // A TauDaemon declares one trading agent. The operator (package controllers) turns it into one pod
 // that runs taud. Only the operator writes the status, and only taud writes the Report.
 //
-// The schema validates what it can with CEL rules; there is no webhook. daemon/config/agentspec
+// The schema validates what it can with CEL rules; there is no webhook. daemon/agentspec
 // validates the rest before a pod is changed, and failures appear in the Stalled condition.
 // +kubebuilder:object:generate=true
 // +groupName=taudaemon.io

@@ -1,4 +1,4 @@
-# The comments become the README of the chart: go test ./hack/test/e2e/chart -update
+# The comments become the README of the chart: go test ./controllers/test/e2e/chart -update
 
 image:
   # The operator's image. It is the Dockerfile's target `operator`.

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 )
 
 // AnnotationLedger holds, on a pod and its template, the name of the ledger's folder, which

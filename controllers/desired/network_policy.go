@@ -15,7 +15,7 @@ import (
 	applynetworking "k8s.io/client-go/applyconfigurations/networking/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 )
 
 // Network is what the operator knows of the cluster's network.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
 )
 
 // variable returns the value of a variable in the daemon's container.

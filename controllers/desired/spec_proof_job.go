@@ -12,8 +12,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
-	"github.com/taudaemon/taudaemon/daemon/config/proof"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/agentspec/proof"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 )
 

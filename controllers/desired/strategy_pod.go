@@ -16,7 +16,7 @@ import (
 	applynetworking "k8s.io/client-go/applyconfigurations/networking/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 )
 
 // This file builds the pod of spec.strategy.program, with its StatefulSet, Service and

@@ -6,7 +6,7 @@ import (
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 )
 
@@ -23,7 +23,8 @@ const (
 // Memory for the binary's processes, in bytes. On Tau 0.7.0-alpha the kernel's process used 71 to
 // 110 MB, the largest one 241 MB, and all nine together about 920 MB (docs/trust/tau-binary.md). The request
 // covers all of that, so a node under memory pressure does not evict this pod first. The limits add
-// room for each process to grow by 24 MiB, and for one successor: see daemon/loop/engine/tau_process_recycling.go.
+// room for each process to grow by 24 MiB, and for one successor: see
+// daemon/internal/loop/engine/tau_process_recycling.go.
 // The binary's peak usage was not measured, so pod.resources may have to be higher.
 const (
 	processMemory     = 112 << 20

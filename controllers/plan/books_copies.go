@@ -8,7 +8,7 @@ import (
 // This file holds the rules for the operator's copies of a daemon's books, which are opaque
 // text here. A TauDaemon's status has the books of the last report with an accepted head. A
 // RiskPolicy's status has a second copy of Live books, which survives the TauDaemon's deletion. The
-// editor of a TauDaemon can write neither copy. Package daemon/agent/recovery decides whether a new ledger
+// editor of a TauDaemon can write neither copy. Package daemon/internal/agent/recovery decides whether a new ledger
 // starts from them.
 
 // Books returns the copy to keep in status, or nil. Paper books never displace Live ones, because an agent

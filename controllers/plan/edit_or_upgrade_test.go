@@ -5,7 +5,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
 )
 
 func TestAnotherArchiveIsAnEditThatRollsThePodAndSellsNothing(t *testing.T) {

@@ -3,7 +3,7 @@ package plan
 import (
 	"fmt"
 
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 )
 
 // withholdFirstLimits sets o.WantedErr if a new Live agent has a limit that looks like a percentage. A trial

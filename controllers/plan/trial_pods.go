@@ -9,7 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 )
 
 // This file holds the rules for a trial. A running agent gets a new template only after a pod of that

@@ -15,8 +15,8 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
 )
 
 // fieldsWithoutACheck lists the fields of the spec whose edit selects no check of the trial, by the

@@ -15,7 +15,7 @@ import (
 )
 
 // TestStatusOfEachStateIsRecorded records the conditions that the operator writes. With
-// these files hack/test/integration/gitops tests what Argo CD, Flux and kstatus make of each state.
+// these files daemon/test/integration/gitops tests what Argo CD, Flux and kstatus make of each state.
 func TestStatusOfEachStateIsRecorded(t *testing.T) {
 	accountUsers := map[string]string{"waiting-successor": "eth-old"}
 	for name, test := range map[string]struct {
@@ -96,7 +96,7 @@ func TestStatusOfEachStateIsRecorded(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			golden.Compare(t, "../../hack/test/integration/gitops/testdata/"+name+".yaml", string(text))
+			golden.Compare(t, "../../daemon/test/integration/gitops/testdata/"+name+".yaml", string(text))
 		})
 	}
 }

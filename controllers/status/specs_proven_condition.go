@@ -8,7 +8,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
-	"github.com/taudaemon/taudaemon/daemon/config/proof"
+	"github.com/taudaemon/taudaemon/daemon/agentspec/proof"
 )
 
 // proof returns the state of the proof after this reconcile, which may have started its Job.

@@ -24,7 +24,7 @@ import (
 // docs/kubernetes/recovery.md describes the recovery steps.
 //
 // The daemon checks too. At startup it rejects a ledger that does not extend the head on its Lease:
-// see daemon/agent/ledger_recovery.go.
+// see daemon/internal/agent/ledger_recovery.go.
 
 // MaxUnproven is how many consecutive reports may lack the requested proof. The next one without it
 // is rejected.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
 
 // FuzzRecordBody checks that no boot, tick, step or outcome of a forged ledger causes a panic when

@@ -22,7 +22,8 @@ func TestOnlyTheEdgeAndTheAuditNameALogicVersion(t *testing.T) {
 	daemon := os.DirFS("..")
 	err := fs.WalkDir(daemon, ".", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") ||
-			path == "records/older_releases.go" || strings.HasPrefix(path, "audit/") ||
+			path == "records/older_releases.go" || strings.HasPrefix(path, "internal/audit/") ||
+			strings.HasPrefix(path, "test/") ||
 			strings.HasPrefix(path, "cmd/taud/internal/ledgercmd/") { // It prints the audit's verdict.
 			return err
 		}

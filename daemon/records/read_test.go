@@ -14,13 +14,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/internal/backtest"
+	"github.com/taudaemon/taudaemon/daemon/internal/show"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/records"
-	"github.com/taudaemon/taudaemon/daemon/records/show"
-	"github.com/taudaemon/taudaemon/daemon/report/trades"
-	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/daemon/test/agenttest"
+	"github.com/taudaemon/taudaemon/daemon/trades"
 )
 
 // traded returns an agent that has traded for 120 ticks with a restart, and has sealed several segments.

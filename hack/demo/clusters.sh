@@ -108,7 +108,7 @@ start_kind() {
   kind create cluster --name taudaemon-demo --image $kind_image --wait 120s
   heading "Building the images"
   # On Linux, Go has compiled these programs already.
-  GOOS=linux compile build -ldflags "-s -w" -o $work/linux/ ./daemon/cmd/taud ./controllers/cmd/manager ./hack/demo/exchange
+  GOOS=linux compile build -ldflags "-s -w" -o $work/linux/ ./daemon/cmd/taud ./controllers/cmd/manager ./daemon/test/fake/exchange
   chmod a+rx $work/linux/*
   local entry
   for entry in taudaemon=manager taud=taud demo-exchange=exchange; do

@@ -1,4 +1,4 @@
-# The recorded prices, and the simulated exchange and object store: see hack/demo/exchange.
+# The recorded prices, and the simulated exchange and object store: see daemon/test/fake/exchange.
 apiVersion: v1
 kind: Service
 metadata: {name: exchange}

@@ -4,6 +4,6 @@ import globals from "globals";
 
 export default [
   js.configs.recommended,
-  { files: ["daemon/**"], languageOptions: { globals: globals.browser } },
-  { files: ["hack/**"], languageOptions: { globals: globals.node } },
+  { files: ["daemon/**"], ignores: ["daemon/test/**"], languageOptions: { globals: globals.browser } },
+  { files: ["hack/**", "daemon/test/**", "controllers/test/**"], languageOptions: { globals: globals.node } },
 ];

@@ -59,7 +59,8 @@ func findMutants(ctx context.Context, o options) ([]*mutant, error) {
 		if err != nil {
 			return nil, err
 		}
-		if isTestHelper(p) || len(o.packages)+len(o.at) == 0 && strings.HasPrefix(dir, "hack/") {
+		inTests := strings.HasPrefix(dir, "daemon/test/") || strings.HasPrefix(dir, "controllers/test/")
+		if inTests || isTestHelper(p) || len(o.packages)+len(o.at) == 0 && strings.HasPrefix(dir, "hack/") {
 			continue
 		}
 		for _, name := range p.GoFiles {

@@ -79,7 +79,7 @@ var Prometheus = &Set{
 		release("prometheus/prometheus", "v3.5.0", "prometheus-3.5.0."+platform+".tar.gz", "sha256sums.txt"),
 	},
 	build: build{
-		module: "hack/test/integration", minutes: 6, flags: []string{"-tags=remove_all_sd"},
+		module: "daemon/test/integration", minutes: 6, flags: []string{"-tags=remove_all_sd"},
 		packages: prefixed("github.com/prometheus/prometheus/cmd/", "prometheus", "promtool"),
 	},
 }

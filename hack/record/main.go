@@ -19,7 +19,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/taudaemon/taudaemon/hack/test/harness/released"
+	"github.com/taudaemon/taudaemon/daemon/test/released"
 )
 
 func main() {

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/taudaemon/taudaemon/controllers"
-	"github.com/taudaemon/taudaemon/hack/test/harness/daemontest"
+	"github.com/taudaemon/taudaemon/daemon/test/daemontest"
 )
 
 const daemonIntro = `[Monitoring](../kubernetes/monitoring.md) shows how

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/hack/test/harness/usagetest"
+	"github.com/taudaemon/taudaemon/daemon/test/usagetest"
 )
 
 func TestFlagsNeverDropARepeatedValue(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/report/period"
-	"github.com/taudaemon/taudaemon/daemon/report/story"
+	"github.com/taudaemon/taudaemon/daemon/story"
+	"github.com/taudaemon/taudaemon/daemon/story/period"
 )
 
 func historyCommand(p *plugin) *cobra.Command {

@@ -18,14 +18,14 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/records"
-	"github.com/taudaemon/taudaemon/daemon/report/story"
+	"github.com/taudaemon/taudaemon/daemon/story"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
-	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/daemon/test/agenttest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/archivetest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 

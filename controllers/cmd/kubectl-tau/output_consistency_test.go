@@ -14,8 +14,8 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 	operator "github.com/taudaemon/taudaemon/controllers/status"
-	"github.com/taudaemon/taudaemon/hack/test/harness/daemontest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/screentest"
+	"github.com/taudaemon/taudaemon/daemon/test/daemontest"
+	"github.com/taudaemon/taudaemon/daemon/test/screentest"
 )
 
 // figures are a screen's amounts by their heading.

@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config/proof"
+	"github.com/taudaemon/taudaemon/daemon/agentspec/proof"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/taudaemon/taudaemon/hack/test/harness/daemontest"
+	"github.com/taudaemon/taudaemon/daemon/test/daemontest"
 )
 
 func TestBundleFetchesUnreadResponsesAndNoErrorPage(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 

@@ -19,10 +19,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
-	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/archivetest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/s3server"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/backtest"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/config/manifest"
-	"github.com/taudaemon/taudaemon/daemon/market/candle"
-	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/internal/backtest"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/internal/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/internal/strategy"
 )
 
 // recording is the files of one key of --data.

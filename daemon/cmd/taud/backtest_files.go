@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/sys/overwrite"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/specfiles"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/sys/overwrite"
 )
 
 // checkOutputs returns an error if a backtest or a search would write over one of its inputs, or write two outputs

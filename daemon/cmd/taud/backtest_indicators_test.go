@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/taudaemon/taudaemon/daemon/market/indicator"
+	"github.com/taudaemon/taudaemon/daemon/internal/market/indicator"
 )
 
 type reportedChart struct {

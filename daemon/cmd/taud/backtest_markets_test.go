@@ -15,10 +15,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/agent/state"
-	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
-	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/internal/backtest"
+	"github.com/taudaemon/taudaemon/daemon/internal/market/candle/exchange"
 )
 
 const testedPortfolio = `

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
-	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/binancetest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 

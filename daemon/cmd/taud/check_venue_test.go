@@ -18,9 +18,9 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
-	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
-	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/binancetest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/agent/state"
-	"github.com/taudaemon/taudaemon/daemon/config/proof"
-	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/agentspec/proof"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/command"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/api/controlcmd"
-	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/replay"
 	"github.com/taudaemon/taudaemon/hack/test/harness/controltest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )

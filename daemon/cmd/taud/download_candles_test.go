@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
 )
 
 func TestSeriesShareAFileOnlyAtTheSameInterval(t *testing.T) {

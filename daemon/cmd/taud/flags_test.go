@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/hack/test/harness/usagetest"
+	"github.com/taudaemon/taudaemon/daemon/test/usagetest"
 )
 
 func TestFlagsNeverDropARepeatedValue(t *testing.T) { usagetest.RepeatFlags(t, rootCommand) }

@@ -9,8 +9,8 @@ import (
 	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
-	"github.com/taudaemon/taudaemon/daemon/loop/command"
-	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/replay"
 )
 
 // addKeepCoins adds --keep-coins to the command flatten, whose request is r.

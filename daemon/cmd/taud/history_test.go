@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/daemon/test/agenttest"
 )
 
 func TestHistoryHasEveryLedgerOfTheMode(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/config/manifest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -207,7 +207,7 @@ func TestInitWritesTheFilesOfTheTwinRuns(t *testing.T) {
 			t.Fatal(stderr)
 		}
 		text := regexp.MustCompile(`(?m)^ *#.*\n| +#.*`).ReplaceAllString(readText(t, dir+"/agent.yaml"), "")
-		golden.Compare(t, "../../../hack/test/simulation/testdata/"+name+".yaml", text)
+		golden.Compare(t, "../../test/simulation/testdata/"+name+".yaml", text)
 	}
 }
 

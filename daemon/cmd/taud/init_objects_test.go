@@ -11,8 +11,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/config/manifest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 	"github.com/taudaemon/taudaemon/specs"
 )

@@ -13,7 +13,7 @@ func TestSignalEndsACommandThatWaitsForInput(t *testing.T) {
 		t.Run(signal.String(), func(t *testing.T) {
 			t.Parallel()
 			var stderr strings.Builder
-			c := taud(t, "ledger", "verify", "../../loop/testdata/rules-25", "--checkpoint", "-")
+			c := taud(t, "ledger", "verify", "../../internal/loop/testdata/rules-25", "--checkpoint", "-")
 			c.Stderr = &stderr
 			in, err := c.StdinPipe()
 			if err != nil {

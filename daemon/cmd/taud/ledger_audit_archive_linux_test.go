@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/archivetest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/s3server"
 )
 

@@ -19,9 +19,9 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/archivetest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/s3server"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/double"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 

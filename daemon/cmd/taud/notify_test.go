@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/report/notify"
+	"github.com/taudaemon/taudaemon/daemon/internal/report/notify"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )

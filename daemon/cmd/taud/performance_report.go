@@ -10,13 +10,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/agent/state"
-	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/internal/backtest"
+	"github.com/taudaemon/taudaemon/daemon/internal/sys/overwrite"
 	"github.com/taudaemon/taudaemon/daemon/records"
-	"github.com/taudaemon/taudaemon/daemon/sys/overwrite"
 )
 
 func reportCommand() *cobra.Command {

@@ -12,10 +12,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/loop/replay"
-	"github.com/taudaemon/taudaemon/daemon/report/trades"
-	"github.com/taudaemon/taudaemon/hack/test/harness/released"
+	"github.com/taudaemon/taudaemon/daemon/test/released"
+	"github.com/taudaemon/taudaemon/daemon/trades"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 

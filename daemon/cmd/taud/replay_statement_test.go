@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/internal/audit"
+	"github.com/taudaemon/taudaemon/daemon/internal/venue/paper"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/venue/paper"
-	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/daemon/test/agenttest"
 )
 
 const replayedTheSame = "every decision came out exactly as recorded"
@@ -67,7 +67,7 @@ func TestReplayAuditsTheLedgerOfEachRelease(t *testing.T) {
 		if version == core.LogicVersion {
 			decisions = "and every decision replays"
 		}
-		expectAudit(t, fmt.Sprintf("../../loop/testdata/rules-%d", version), exitGood,
+		expectAudit(t, fmt.Sprintf("../../internal/loop/testdata/rules-%d", version), exitGood,
 			"audited 5 orders", "; bundled specs\ntrades    1 closed\nresult    -1.20 realized", "\nfees      0.299,",
 			"\nThe audit passed: the money in 30 records adds up, "+decisions+". The records end at")
 	}

@@ -246,7 +246,7 @@ func TestGuideScriptNeedsTheProgramOfEachRange(t *testing.T) {
 	guideScript(t, nil)(rolledBackLedger, 1, "taud-0.6.0 fails for records 0 to 11")
 	run := guideScript(t, map[string]string{"taud-0.6.0": ""})
 	run(rolledBackLedger, 1, "taud-0.6.0 has not replayed records 0 to 11")
-	run(fmt.Sprint("../../loop/testdata/rules-", core.LogicVersion), 0, "Accepted: ")
+	run(fmt.Sprint("../../internal/loop/testdata/rules-", core.LogicVersion), 0, "Accepted: ")
 }
 
 // buildRelease compiles taud as it was at a commit, and returns its file.

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
-	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/test/agenttest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
 )
 
 // twoLosses returns configtest.TwoLosses with these replacements.

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/hack/test/harness/invariants"
+	"github.com/taudaemon/taudaemon/daemon/test/invariants"
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/agent/state"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
-	"github.com/taudaemon/taudaemon/daemon/report"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/screentest"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/internal/report"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/screentest"
 )
 
 // TestAccountThatCannotPayIsToldByLogStatusAndWhy runs a daemon that has too little money for a

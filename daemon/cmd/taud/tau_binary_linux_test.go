@@ -22,9 +22,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
-	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
-	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/double"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -80,7 +80,7 @@ func (a *binaryAgent) must(err error) {
 
 // install builds the double. This test program can't serve as one: it does not start when confined.
 func (a *binaryAgent) install() {
-	tier.Build(a.t, a.path("built"), "../../../hack/test/harness/faketau")
+	tier.Build(a.t, a.path("built"), "../../test/faketau")
 	a.must(os.Rename(a.path("built"), a.path("tau")))
 }
 

@@ -13,11 +13,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/records"
-	"github.com/taudaemon/taudaemon/daemon/report/trades"
+	"github.com/taudaemon/taudaemon/daemon/trades"
 )
 
 // tradeList is a trades.List or a trades.Portfolio.

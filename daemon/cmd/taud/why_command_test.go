@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/venue"
-	"github.com/taudaemon/taudaemon/daemon/venue/paper"
-	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/internal/venue"
+	"github.com/taudaemon/taudaemon/daemon/internal/venue/paper"
+	"github.com/taudaemon/taudaemon/daemon/test/agenttest"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
 )
 
 func TestWhyShowsTheLossLimitsAsTheyStoodAfterTheTick(t *testing.T) {

@@ -45,7 +45,7 @@ func withoutAccount(codes ...Code) []Code {
 		reason.Reconciling)
 }
 
-// problems has the rows of Report.Problems. daemon/report/problem_list.go detects them.
+// problems has the rows of Report.Problems. daemon/internal/report/problem_list.go detects them.
 var problems = map[Code]Row{
 	// The exchange.
 	reason.AnotherAccount: {

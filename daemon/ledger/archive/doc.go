@@ -1,5 +1,5 @@
 // Package archive copies a ledger to an S3-compatible store as it is written, and restores it from
-// there. daemon/agent/ledger_archive.go says when a daemon does which.
+// there. daemon/internal/agent/ledger_archive.go says when a daemon does which.
 //
 // # Objects
 //

@@ -12,7 +12,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
-	"github.com/taudaemon/taudaemon/daemon/ledger/archive/archivetest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/archivetest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 

@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
-	"github.com/taudaemon/taudaemon/daemon/tau/lang/langtest"
+	"github.com/taudaemon/taudaemon/daemon/test/langtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 

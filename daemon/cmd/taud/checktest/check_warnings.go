@@ -5,9 +5,9 @@ package checktest
 import (
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
-	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
 )
 
 // Warnings returns the warnings of taud check about a configuration, one line each. It needs

@@ -34,7 +34,8 @@ func readsPython(t testing.TB) {
 	}
 	for dir := packageDir; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if exists(filepath.Join(dir, "PROJECT")) {
-			Reads(t, dir+"/daemon/strategy/python", dir+"/config/samples", dir+"/docs/trust/verify.py", dir+"/hack/try")
+			Reads(t, dir+"/daemon/internal/strategy/python", dir+"/config/samples", dir+"/docs/trust/verify.py",
+				dir+"/hack/try")
 			return
 		}
 	}

@@ -34,7 +34,7 @@ func TestShareGivesEachCaseToOneTier(t *testing.T) {
 
 var (
 	testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\((?:.*\}$|(?s:.*?)^\})`)
-	otherTiers   = regexp.MustCompile(`^hack/(image/|test/integration/|test/e2e/[^/]*$)`)
+	otherTiers   = regexp.MustCompile(`^(hack/image/|daemon/test/integration/|controllers/test/e2e/[^/]*$)`)
 	samples      = regexp.MustCompile(`tier\.(Runs|Share|Size)\(t,`)
 )
 

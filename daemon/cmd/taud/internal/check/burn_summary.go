@@ -3,10 +3,10 @@ package check
 import (
 	"slices"
 
-	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
-	"github.com/taudaemon/taudaemon/daemon/market/oracle"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent"
+	"github.com/taudaemon/taudaemon/daemon/internal/market/oracle"
 )
 
 // burnTerms describes which sales burn. It is empty for an agent without a share to burn.

@@ -3,10 +3,10 @@ package check
 import (
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/agent"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/market/oracle"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/market/oracle"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
 )
 
 func TestBurnWarningNeedsAProfitThatIsTakenBetweenTicks(t *testing.T) {

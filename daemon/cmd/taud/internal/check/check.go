@@ -10,13 +10,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/agent"
-	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/config/manifest"
-	"github.com/taudaemon/taudaemon/daemon/loop/engine"
-	"github.com/taudaemon/taudaemon/daemon/portfolio"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/engine"
+	"github.com/taudaemon/taudaemon/daemon/internal/portfolio"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 

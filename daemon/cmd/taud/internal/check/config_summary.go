@@ -10,18 +10,18 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/agent"
-	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/loop/engine"
-	"github.com/taudaemon/taudaemon/daemon/market/candle"
-	"github.com/taudaemon/taudaemon/daemon/market/oracle"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/specfiles"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/engine"
+	"github.com/taudaemon/taudaemon/daemon/internal/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/internal/market/oracle"
 )
 
 // meaning describes what the configuration does, as pairs of a topic and a text. The lines in used

@@ -9,15 +9,15 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/agent"
-	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/strategy"
-	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/specfiles"
+	"github.com/taudaemon/taudaemon/daemon/internal/strategy"
+	"github.com/taudaemon/taudaemon/daemon/internal/sys/sandbox"
 )
 
 // The smallest plausible quantity and notional of an order. Exchanges reject less, even if the base

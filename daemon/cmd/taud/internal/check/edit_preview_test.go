@@ -6,10 +6,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/taudaemon/taudaemon/daemon/agent"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/loop/replay"
-	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/test/configtest"
 )
 
 // holder is the agent of the golden ledgers. It has bought 1 at 100, and is 2 below its peak equity.
@@ -20,7 +20,7 @@ risk: {stopLossBps: 300, exchangeStop: true, maxDrawdownBps: 900, maxPositionTic
 
 // The ledger is of an earlier logic version, so each edit comes with an upgrade.
 func TestEditIsComparedWithTheLedger(t *testing.T) {
-	head, err := replay.Head("../../../../loop/testdata/rules-19")
+	head, err := replay.Head("../../../../internal/loop/testdata/rules-19")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/taudaemon/taudaemon/daemon/agent/rehearsal"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/market/listing"
-	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/rehearsal"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/market/listing"
+	"github.com/taudaemon/taudaemon/daemon/internal/venue/preflight"
 )
 
 // withFeeds returns a preflight's result with the checks of the streams and the candles. If an exchange

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 

@@ -3,7 +3,7 @@ package check
 import (
 	"fmt"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
 )
 
 // enoughSources is the number of price sources with which one may fail, because two others still confirm the price.

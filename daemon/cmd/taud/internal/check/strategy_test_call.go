@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 

@@ -12,17 +12,17 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/agent"
-	"github.com/taudaemon/taudaemon/daemon/agent/rehearsal"
-	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/rehearsal"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/venue/transcript"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
-	"github.com/taudaemon/taudaemon/daemon/venue/transcript"
 )
 
 // checkTrade runs the preflight and the rehearsal of the one selected agent of a file.

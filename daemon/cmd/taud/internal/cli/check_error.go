@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
+	"github.com/taudaemon/taudaemon/daemon/internal/audit"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/loop"
-	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
 
 // CheckError marks a check that ran and failed, as opposed to an inconclusive one.

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 )
 

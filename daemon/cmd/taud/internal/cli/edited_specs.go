@@ -6,10 +6,10 @@ import (
 	"os"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/agent/specfiles"
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/prove"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/specfiles"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/prove"
 	"github.com/taudaemon/taudaemon/specs"
 )
 

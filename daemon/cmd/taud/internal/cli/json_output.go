@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/state"
 )
 
 // This file holds the rule for --json. On a host, a command that names its agents by their file prints

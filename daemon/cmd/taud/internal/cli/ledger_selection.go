@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 

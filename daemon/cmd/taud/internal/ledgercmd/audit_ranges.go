@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/internal/audit"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 

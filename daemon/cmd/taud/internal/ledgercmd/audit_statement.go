@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/internal/audit"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 

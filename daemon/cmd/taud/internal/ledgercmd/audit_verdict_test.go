@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/audit"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/internal/audit"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/engine"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
-	"github.com/taudaemon/taudaemon/daemon/loop/engine"
-	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 

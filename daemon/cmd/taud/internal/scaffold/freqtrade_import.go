@@ -20,13 +20,13 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/config/freqtrade"
-	"github.com/taudaemon/taudaemon/daemon/config/manifest"
-	"github.com/taudaemon/taudaemon/daemon/strategy"
-	"github.com/taudaemon/taudaemon/daemon/strategy/python"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/config/freqtrade"
+	"github.com/taudaemon/taudaemon/daemon/internal/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/internal/strategy"
+	"github.com/taudaemon/taudaemon/daemon/internal/strategy/python"
+	"github.com/taudaemon/taudaemon/daemon/internal/sys/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/sys/interrupt"
-	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
 const freqtradePatch = `patches:

@@ -11,7 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/taudaemon/taudaemon/daemon/venue/kraken"
+	"github.com/taudaemon/taudaemon/daemon/internal/venue/kraken"
 )
 
 // marketManifest replaces firstManifest under --markets, because that one plays recorded prices.

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/tau/process"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/tauprocess"
 )
 
 func specShowCommand() *cobra.Command {
@@ -35,7 +35,7 @@ func specShowCommand() *cobra.Command {
 			}
 			var names, specs []string
 			for _, r := range cfg.Params.OwnerRules {
-				text, err := process.Text(r.Name, []byte(r.Spec))
+				text, err := tauprocess.Text(r.Name, []byte(r.Spec))
 				if err != nil {
 					return err
 				}
@@ -65,7 +65,7 @@ func showSpecFile(w io.Writer, file string) error {
 	if err != nil {
 		return err
 	}
-	text, err := process.Text(file, src)
+	text, err := tauprocess.Text(file, src)
 	if err != nil {
 		return cli.CheckError{Err: err}
 	}

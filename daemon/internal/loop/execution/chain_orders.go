@@ -1,0 +1,88 @@
+package execution
+
+import (
+	"context"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/internal/venue"
+)
+
+// This file holds what the Executor does only on a chain. Package uniswapv2 has the rules for its orders.
+//
+// A reorganisation can change a transaction that is already booked. So each tick and each probe checks
+// the last one, and so does the poll that is about to book the next. A change is the anomaly
+// ChainReorganized. Only the user can end its quarantine, because the books are wrong.
+
+// followChain lets a chain read the ledger's last transactions and its position.
+func (e *Executor) followChain() {
+	if chain, ok := e.Venue.(venue.Chain); ok {
+		// An open buy counts, because the tick that books it may sell at once, with the ticket that it read before.
+		chain.Follow(func() core.ChainState { return e.State.Chain }, func() bool { return e.State.Holds() })
+	}
+}
+
+// OnChain reports whether orders are transactions.
+func (e *Executor) OnChain() bool {
+	_, ok := e.Venue.(venue.Chain)
+	return ok
+}
+
+// stepLife returns the time to live of an execution step's order. A swap must outlast several blocks.
+func (e *Executor) stepLife() time.Duration {
+	if e.OnChain() {
+		return e.Tick.OrderLife()
+	}
+	return e.SellLife(min(e.Tick.OrderLife(), stepOrderLife))
+}
+
+// checkReceipt notes whether the last booked transaction has changed, unless that is known already.
+func (e *Executor) checkReceipt(ctx context.Context) {
+	if chain, ok := e.Venue.(venue.Chain); ok && e.reorganized == "" {
+		e.reorganized = chain.Reorganized(ctx)
+	}
+}
+
+// replacesReceipt reports whether the reply is about to book a transaction.
+func (r *Reply) replacesReceipt() bool {
+	return r.open != nil && r.open.Chain.Receipt.Tx != "" || r.fallback != nil && r.fallback.Chain.Receipt.Tx != ""
+}
+
+// Reorganized reports whether a booked transaction has changed, and no tick has raised that anomaly yet.
+func (e *Executor) Reorganized() bool { return e.reorganized != "" }
+
+// takeReorganization returns that anomaly, once.
+func (e *Executor) takeReorganization() []core.Anomaly {
+	if !e.Reorganized() {
+		return nil
+	}
+	found := core.Anomaly{Code: core.ChainReorganized, Detail: e.reorganized}
+	e.reorganized = ""
+	return []core.Anomaly{found}
+}
+
+// ProbeChain checks the last booked transaction, and all that the next swap needs. It does nothing at any
+// other venue.
+func (e *Executor) ProbeChain(ctx context.Context) {
+	chain, ok := e.Venue.(venue.Chain)
+	if !ok {
+		return
+	}
+	ctx, cancel := e.Clock.WithTimeout(ctx, min(chainProbeTimeout, e.readTimeout()))
+	defer cancel()
+	chain.CheckWallet(ctx, e.State.Position.Qty)
+	e.checkReceipt(ctx)
+}
+
+// Obstacles returns what would prevent the next swap. It is zero at any other venue.
+func (e *Executor) Obstacles() venue.Obstacles {
+	chain, ok := e.Venue.(venue.Chain)
+	if !ok {
+		return venue.Obstacles{}
+	}
+	found := chain.Obstacles(e.State.Position.Qty)
+	if e.State.Open != nil || e.Reconciling() != "" { // The order may have changed the wallet already.
+		return venue.Obstacles{Node: found.Node, NodeFor: found.NodeFor, Unread: true}
+	}
+	return found
+}

@@ -1,0 +1,292 @@
+package execution
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/internal/sys/logging"
+	"github.com/taudaemon/taudaemon/daemon/internal/venue"
+)
+
+// This file holds the rule for the orders that the venue lists and the ledger lacks. Each start lists
+// the orders since the ledger's last outcome. They are taken oldest first, each once the order before
+// it is final:
+//
+//   - An order with neither core.OrderIDMark nor the position's tag is ignored. It is the owner's, another
+//     program's or a rehearsal's.
+//   - An exchange stop that has ended without a fill changed nothing, and is passed over.
+//   - A sell that fits the position is adopted: see core/reconcile_unrecorded_sell.go. The usual query then books it.
+//   - A sell with the position's tag that does not fit halts the daemon. It may have sold the position.
+//   - Any other order belongs to a trade that the ledger lacks, and is passed over.
+//
+// The agent then pauses: it guards its position, and buys nothing. A halt would leave a gap unsold.
+// Only a ledger that was restored from its archive, and has booked every order, trades on.
+//
+// A new ledger may have replaced one that was lost, with its losses or its position. So it lists all orders of
+// the last day, and searches the year before that too: see venue.HistoryLister.
+//
+// No list is needed if the exchange stop still rests, because no other order is sent before that is
+// final. At an ordinary start, the list is read at once. If it keeps failing for listPatience, a position
+// goes on without it, because no sale may depend on that list. A flat agent waits for it.
+//
+// If the ledger is known to be incomplete, the list is read once it has had time to show every order.
+// A ledger from the archive was written on another machine, whose clock may have differed from this
+// one's. So with a position its list begins a day early, and counts from the newest order that the
+// ledger has.
+//
+// An adopted stop locks coins that a venue counts as ours only once it has been queried. So
+// reconciliation never ends with the poll that adopts, and no older balance is compared.
+
+const (
+	// clockError is how far the clocks of a lost daemon and its successor may differ.
+	clockError = 25 * time.Hour
+)
+
+// comparison is the comparison of the venue's order list with the ledger.
+type comparison struct {
+	// since is the Unix time in milliseconds from which the ledger may be missing orders; 0 once the
+	// comparison has ended. known holds the order IDs that the ledger has since then.
+	since int64
+	known []string
+	// placed holds the ledger's recent order IDs, to find its newest order in the venue's list. It
+	// omits the fallback exit, which may be newer than a missing order.
+	placed []string
+	// ordinary is true if nothing suggests that the ledger lacks an order.
+	ordinary bool
+	// isNew is true if the list includes the account's history, because the ledger is new.
+	isNew bool
+	// fromArchive is true if the ledger was restored from its archive.
+	fromArchive bool
+	// listUntil is the time, by Clock.Boot, until which a previous process's order may still appear
+	// in the venue's order list. It is 0 if ordinary, or without an exchange stop unless fromArchive.
+	listUntil time.Duration
+	// skipAt is when a position goes on without the list of an ordinary start, by Clock.Boot. It is 0
+	// until the list is first requested.
+	skipAt time.Duration
+	// listed is true once the list is read. orders is the part that is left to compare.
+	listed bool
+	orders []venue.Listed
+	// lacked is the ID of the latest venue order that the ledger lacked, and that was adopted or
+	// skipped as unfilled. It is "" if there is none.
+	lacked string
+	// stray is the ID of the latest marked order that is not of the ledger's position, or "".
+	stray string
+	// unrecorded is an order that the ledger lacked, for which the daemon must pause or halt.
+	unrecorded Unrecorded
+	// why explains, for the status, why the venue's order list is not yet compared with the ledger.
+	why string
+}
+
+// beginComparison prepares the comparison for the boot b. incomplete is true if the ledger is known to
+// be possibly missing orders, as after a restore.
+func (e *Executor) beginComparison(r *replay.Replayer, b *core.Boot, incomplete bool) {
+	s := &e.startup
+	s.comparison = comparison{
+		since:    cmp.Or(r.SettledMS, replay.SettledAtFirstBoot(e.Clock.Wall().UnixMilli())) + 1,
+		known:    slices.Clone(r.OrderIDs),
+		ordinary: !incomplete,
+		isNew:    r.IsNew() && !e.Exposed(),
+		why:      "the exchange may need time to show new orders",
+	}
+	if s.intent != "" { // the outcome record that names this exit may never have been written
+		s.known = append(s.known, core.FallbackID(s.intent))
+	}
+	if s.ordinary {
+		return
+	}
+	s.fromArchive = b.Restored || r.FromArchive
+	if s.fromArchive && e.Exposed() {
+		s.since = max(s.since-clockError.Milliseconds(), 1)
+	}
+	s.lacked = r.Adopted
+	s.placed = slices.DeleteFunc(slices.Clone(r.OrderIDs), func(id string) bool { return id == s.fallback })
+	if e.Params.StopStepBps > 0 || r.State.Stop() != nil || s.fromArchive {
+		s.listUntil = max(s.until, e.Clock.Boot()+venue.ListsLag)
+	}
+}
+
+// listDue reports whether the poll with the reply r must read the venue's list of orders. An ordinary
+// start first waits for the final status of its own order, which needs the rate limit more.
+func (e *Executor) listDue(r *Reply) bool {
+	s := &e.startup
+	if s.since == 0 || s.listed || e.Clock.Boot() < s.listUntil {
+		return false
+	}
+	return !s.ordinary || r.open == nil || r.open.Result.Final() && r.open.Result != core.NotFound
+}
+
+// listOrders reads the venue's list of orders.
+func (e *Executor) listOrders(ctx context.Context) ([]venue.Listed, error) {
+	if s := &e.startup; s.ordinary && e.State.Position.Qty > 0 {
+		s.skipAt = cmp.Or(s.skipAt, e.Clock.Boot()+listPatience)
+		var cancel context.CancelFunc
+		ctx, cancel = e.Clock.WithTimeout(ctx, listPatience)
+		defer cancel()
+	}
+	if v, ok := e.Venue.(venue.HistoryLister); ok && e.startup.isNew {
+		return v.OrdersWithHistory(ctx, e.startup.since)
+	}
+	return e.Venue.(venue.OrderLister).OrdersSince(ctx, e.startup.since) //nolint:forcetypeassert // or since is 0
+}
+
+// period names the time whose orders are compared, for the status.
+func (c *comparison) period() string {
+	if c.isNew {
+		return "of the last year"
+	}
+	return "since " + time.UnixMilli(c.since).UTC().Format("15:04 UTC on 2 Jan")
+}
+
+// Unrecorded is an order that the venue has and the ledger lacked.
+type Unrecorded struct {
+	// ID is the client order ID, or "" if there is no such order.
+	ID string
+	// Halts is true if the order may have sold the position, and could not be booked.
+	Halts bool
+}
+
+// Unrecorded returns the order for which the daemon must pause or halt. Startup reconciliation then
+// waits for ForgetUnrecorded, so that no order is submitted.
+func (e *Executor) Unrecorded() Unrecorded { return e.startup.unrecorded }
+
+// ForgetUnrecorded clears Unrecorded, and ends the comparison of the venue's order list with the
+// ledger. The caller must have recorded the pause or the halt.
+func (e *Executor) ForgetUnrecorded() { e.startup.endComparison() }
+
+func (s *startupReconciliation) endComparison() {
+	s.comparison = comparison{}
+}
+
+// compareOrders advances the comparison of the venue's order list with the ledger.
+func (e *Executor) compareOrders(r *Reply) error {
+	s := &e.startup
+	switch {
+	case s.since == 0 || s.unrecorded.ID != "":
+		return nil
+	case s.listed:
+	case (s.fromArchive || s.ordinary) && e.stopRests(r):
+		s.endComparison()
+		return nil
+	case !r.listed:
+		return nil
+	case r.ordersErr != nil && e.skipsList(r.ordersErr):
+		logging.Warn(e.Log, "the exchange's orders could not be compared with the ledger, so the position is "+
+			"guarded as the ledger has it", "error", oneLine(r.ordersErr.Error()))
+		s.endComparison()
+		return nil
+	case r.ordersErr != nil:
+		s.why = r.ordersErr.Error()
+		return nil //nolint:nilerr // the status shows it, and the next poll lists again
+	default:
+		s.listed = true
+		s.orders = slices.SortedStableFunc(slices.Values(r.orders), oldestFirst)
+		if s.fromArchive {
+			s.orders = sinceNewest(s.orders, s.placed)
+		}
+	}
+	return e.adoptNext(r)
+}
+
+// skipsList reports whether a position has waited long enough for a list that has failed with err. No
+// wait makes a list shorter, so one that is too long is skipped at any start.
+func (e *Executor) skipsList(err error) bool {
+	at := e.startup.skipAt
+	waited := at != 0 && e.Clock.Boot() >= at || errors.Is(err, venue.ErrTooManyOpenOrders)
+	return waited && e.State.Position.Qty > 0 && !e.AnotherAccount()
+}
+
+// sinceNewest drops from the sorted orders those that are older than the newest order whose ID is
+// in placed.
+func sinceNewest(orders []venue.Listed, placed []string) []venue.Listed {
+	for _, newest := range slices.Backward(orders) {
+		if slices.Contains(placed, newest.ID) {
+			return slices.DeleteFunc(orders, func(o venue.Listed) bool {
+				return o.MS < newest.MS || o.MS == newest.MS && o.Side == core.Buy // a stop follows its buy at once
+			})
+		}
+	}
+	return orders
+}
+
+// stopRests reports whether the venue has just shown the exchange stop as open.
+func (e *Executor) stopRests(r *Reply) bool {
+	return e.State.Protected() && r.open != nil && r.open.Result == core.Pending
+}
+
+// oldestFirst sorts orders by time. In a tie, the larger quantity is older, because the position
+// only shrinks. Next, a finished order is older than an open one, because only one is open at a
+// time.
+func oldestFirst(a, b venue.Listed) int {
+	return cmp.Or(cmp.Compare(a.MS, b.MS), cmp.Compare(b.Qty, a.Qty), cmp.Compare(a.State, b.State))
+}
+
+// adoptNext adopts the oldest listed order that the ledger lacks, or concludes the comparison.
+func (e *Executor) adoptNext(r *Reply) error {
+	s := &e.startup
+	awaitsStatus := e.State.Open != nil && !e.stopRests(r)
+	for ; len(s.orders) > 0; s.orders = s.orders[1:] {
+		o := &s.orders[0]
+		ours := o.Agent && o.Side == core.Sell && (o.Trigger > 0 || o.State != venue.Resting)
+		switch {
+		case slices.Contains(s.known, o.ID), !strings.HasPrefix(o.ID, core.OrderIDMark) && !e.State.IsOwnSell(o.ID):
+			continue
+		case ours && o.Trigger > 0 && o.State == venue.Unfilled:
+			s.lacked = o.ID
+			continue
+		case awaitsStatus && (ours || s.lacked != ""):
+			return nil
+		}
+		if a := e.Params.Adoption(e.State, o.ID, &o.Action); ours && a != nil {
+			r.adopted = true
+			return e.adopt(a)
+		}
+		if e.State.IsOwnSell(o.ID) {
+			s.unrecorded = Unrecorded{ID: o.ID, Halts: true}
+			return nil
+		}
+		s.stray = o.ID
+	}
+	switch {
+	case s.lacked != "" && awaitsStatus:
+	case s.stray != "" || s.lacked != "" && !s.fromArchive:
+		s.unrecorded = Unrecorded{ID: cmp.Or(s.stray, s.lacked)}
+	default:
+		s.endComparison()
+	}
+	return nil
+}
+
+// adopt records a listed sell as the open intent.
+func (e *Executor) adopt(a *core.Adoption) error {
+	a.Expires = e.Expires(e.longestLife(e.Tick.OrderLife())) // its own is unknown, and no later
+	if err := e.Command(&core.Command{Adopt: a}); err != nil {
+		return err
+	}
+	e.noteExpiry(e.State.Open)
+	e.startup.known = append(e.startup.known, a.ID)
+	e.startup.lacked = a.ID
+	e.startup.why = "a sell that the ledger lacked is being booked"
+	e.Log.Info("adopted a sell whose record was lost", "id", a.ID, "qty", a.Qty.String(),
+		"limit", a.Limit.String(), "trigger", a.Trigger.String())
+	return nil
+}
+
+// plainID matches a client order ID that an agent could have made.
+var plainID = regexp.MustCompile(`^[0-9a-f]{32}$`)
+
+// Name returns the order's ID for a message. It quotes only the beginning of any other text, because
+// the venue supplies that, and it could contain a credential.
+func (u Unrecorded) Name() string {
+	if plainID.MatchString(u.ID) {
+		return u.ID
+	}
+	return fmt.Sprintf("%.8q", u.ID)
+}

@@ -1,0 +1,43 @@
+package dashboard
+
+import (
+	"encoding/json"
+	"net/http"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
+	"github.com/taudaemon/taudaemon/daemon/internal/report"
+)
+
+// standing is what the result of a button depends on. A page removes the result once this changes,
+// so that a past reply is not read as the present.
+type standing struct {
+	State   v1alpha1.State `json:"state"`
+	Request string         `json:"request"`
+	Holds   bool           `json:"holds"`
+}
+
+func standingOf(s *report.Status) standing {
+	out := standing{State: s.State()}
+	if s.Report == nil {
+		return out
+	}
+	out.Holds = status.Exceeds(s.Report.Position.Quantity, "0")
+	if r := s.Report.BuyRequest; r != nil {
+		out.Request = r.ID
+	}
+	return out
+}
+
+// unlockCommand returns the command that prints a link to this daemon's dashboard.
+func unlockCommand(s *report.Status) string { return "taud dashboard" + s.CommandFlags }
+
+// checkToken tells a page whether its token still works, so that the page shows no dead buttons.
+func (p *Page) checkToken(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Content-Type", "application/json")
+	unlocked := p.Token != nil && p.Token.unlocks(r, p.StateDir)
+	_ = json.NewEncoder(w).Encode(map[string]bool{"unlocked": unlocked}) // the client may be gone
+}
+
+// Pressed returns a channel that fires when a button has queued a request for the agent.
+func (p *Page) Pressed() <-chan struct{} { return p.pressed }

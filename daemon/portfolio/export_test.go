@@ -1,9 +1,0 @@
-package portfolio
-
-import (
-	"github.com/taudaemon/taudaemon/daemon/agent"
-	"github.com/taudaemon/taudaemon/daemon/config"
-)
-
-// PlannedMembers returns the agents that Run would start for the file at path.
-func PlannedMembers(path string, m config.Machine) []*agent.Member { return newPlan(path, m).members }

@@ -1,7 +1,0 @@
-package main
-
-import (
-	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
-)
-
-func main() { double.Main() }
