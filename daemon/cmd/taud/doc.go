@@ -1,6 +1,7 @@
 // Command taud is the tick daemon and the tools around its ledger.
 //
-// help.go lists its commands in groups, and docs/reference/commands.md is generated from their help.
+// Start reading at rootCommand, which builds the tree of commands. The page
+// docs/reference/commands.md is generated from their help.
 //
 // Commands that need an agent read its TauDaemon manifest from --config FILE, agent.yaml by
 // default. Settings of the machine are flags, each with a TAUD_ variable.

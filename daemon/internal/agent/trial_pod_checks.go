@@ -176,7 +176,7 @@ func (attempt trialAttempt) repeat(ctx context.Context, until time.Time) error {
 
 // tryPrices requires a quorum of the sources, and compares them with bidder unless that is nil. A
 // venue that is down fails no trial. The next daemon then makes the comparison: see
-// core/watch/edited_price_sources.go.
+// watch.EditedSources.
 func (s *Setup) tryPrices(ctx context.Context, bidder venue.Bidder, edited *watch.EditedSources) (again bool, _ error) {
 	c := s.Config
 	a := s.withQuotes(ctx, preflight.Agent{Params: &c.Params, State: &core.State{}})

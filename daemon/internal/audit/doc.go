@@ -1,6 +1,6 @@
-// Package audit checks the money in a ledger with none of the code that wrote it. A replay shows that
-// the records are what core computes, so it repeats core's mistakes. The audit reads the records as
-// plain JSON, and computes with exact fractions.
+// Package audit checks the money in a ledger with none of the code that wrote it. A replay shows
+// that the records are what core computes, so it repeats core's mistakes. The audit reads the
+// records as plain JSON, and computes with exact fractions.
 //
 // It keeps books of its own from the boots, intents, fills and write-offs, and fails if
 //
@@ -22,13 +22,16 @@
 // If a condition of the two loss limits failed, such as a sale below the floor after a gap, the
 // loss is reported as an [Excess] with that condition.
 //
-// The audit covers every logic version from [OldestVersion] on. Only the limit of a sell and the terms of
-// a long are not checked in versions that had other rules for them: see logic_versions.go. Its [Report]
-// lists the terms of each period, the result, what the owner has stated, and for how long a position was
-// unwatched: see unwatched_time.go.
+// The audit covers every logic version from [OldestVersion] on. Only the limit of a sell and the
+// terms of a long are not checked in versions that had other rules for them: see logic_versions.go.
+// Its [Report] lists the terms of each period, the result, what the owner has stated, and for how
+// long a position was unwatched: see unwatched_time.go.
 //
 // The audit trusts what the venue and the sources reported, and each tick's price and its verdict
 // on freshness. It also trusts the stated peak equity, RiskPolicy and strategy's stop, which can
-// only raise a trigger. It takes the books as they are stated in opening balances, after pruned records,
-// in the records of a logic version that it does not cover, and in the boot record after those.
+// only raise a trigger. It takes the books as they are stated in opening balances, after pruned
+// records, in the records of a logic version that it does not cover, and in the boot record after
+// those.
+//
+// Start reading at [Auditor.Apply], which checks one record.
 package audit

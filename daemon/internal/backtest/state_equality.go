@@ -7,9 +7,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
 )
 
-// Each field of a state is either an amount or a part of its mode. Amounts are the times, the money and the
-// position. They differ from trade to trade, and the functions of core/quiet_ticks.go cover all their effects on
-// a quiet tick. Every other field belongs to the mode, and so does a new one.
+// Each field of a state is either an amount or a part of its mode. Amounts are the times, the money
+// and the position. They differ from trade to trade, and core.State.Endures and the functions
+// beside it cover all their effects on a quiet tick. Every other field belongs to the mode, and so
+// does a new one.
 //
 // The comparisons are written out because reflect.DeepEqual would cost a tenth of a search.
 // TestEachFieldOfTheStateIsAnAmountOrPartOfTheMode fails if a field is missing here. Pointers are compared by

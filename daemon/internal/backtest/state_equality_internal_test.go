@@ -9,8 +9,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// amounts are the fields that may differ between a quiet tick that has run and one that is omitted. Before you
-// add one, make core/quiet_ticks.go cover each effect that the field has on a tick.
+// amounts are the fields that may differ between a quiet tick that has run and one that is omitted.
+// Before you add one, make core.State.Endures or a function beside it cover each effect that the
+// field has on a tick.
 var amounts = strings.Fields(`
 	Tick RegularMS LastPrice Covered.MS TradePnL RealizedPnL Burned Cash Peak Fallback
 	Position.Cost Position.Entry Position.EntryTick Position.ExtraTicks Position.SkippedTicks Position.High

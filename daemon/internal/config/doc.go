@@ -7,4 +7,6 @@
 //
 // [New] opens no file. [Config.CheckFiles] checks the files that a configuration names, and
 // [Config.Credentials] lists its credentials. The package starts nothing and creates nothing.
+//
+// Start reading at [New]. A field of the manifest reaches the core through newParams.
 package config

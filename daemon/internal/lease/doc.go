@@ -3,6 +3,8 @@
 // Lease carries the daemon's reports to the operator and the operator's commands to the daemon.
 // Outside Kubernetes the ledger's file lock is sufficient, and Unfenced is used instead.
 //
+// Start reading at [Acquire]. The function classify decides when a daemon may take the Lease.
+//
 // # Guarantees
 //
 // Two daemons of one resource never act at the same time, because each would buy a position of its

@@ -7,7 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/venue"
 )
 
-// This file ties a trade to its account. venue/spot/api_key_change.go has the rule for a changed API key.
+// This file ties a trade to its account. spot.Venue.CheckKeys has the rule for a changed API key.
 
 // tradeAccount identifies the account on which the agent last traded.
 type tradeAccount struct {

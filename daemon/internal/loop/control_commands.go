@@ -72,7 +72,7 @@ func (l *Loop) EndOfHours() Task {
 func (l *Loop) Delivers(c v1alpha1.Commands) bool { return l.control.NewCommand(c).Serial != 0 }
 
 // checkPosition raises PositionGone for coins that stay missing from the account or can't be sold,
-// or writes them off if the user has released that incident. See core/reconcile_write_off.go.
+// or writes them off if the user has released that incident. See core.Shortfall.
 func (l *Loop) checkPosition(obs *core.Observation) error {
 	lost, why := l.prices.watch.Gone(watch.Time(l.Clock.Boot()), obs)
 	switch {

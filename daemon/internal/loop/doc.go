@@ -1,16 +1,24 @@
 // Package loop is the I/O shell around package core. It gathers a tick's inputs, runs the specs,
-// commits records and has package execution submit orders. Start reading at tick.go, which has the
-// nine steps. All risk decisions are made in core. Every tick ends with a [TickEvent], from which
-// status, metrics, notifications and backtest results are derived.
+// commits records and has package execution submit orders. Start reading at Loop.tick, which has
+// the nine steps. All risk decisions are made in core. Every tick ends with a [TickEvent], from
+// which status, metrics, notifications and backtest results are derived.
 //
 //	recovered, err := replay.Recover(dir, found)  // rebuild the state from the ledger
 //	l, err := loop.New(ctx, deps, recovered)      // boot record and startup reconciliation
 //	err = l.Run(ctx)                              // or Drive, for a backtest
 //
-// Between ticks, the loop polls orders, checks the stops and retries a pending exit: see work_schedule.go.
-// It runs extra ticks during an outage and after a transient fault: see price_outage_timer.go and
-// transient_fault_recheck.go. Probes keep the status current between ticks that are far apart: see
-// dependency_probes.go.
+// Between ticks, the loop polls orders, checks the stops and retries a pending exit: see
+// work_schedule.go. It runs extra ticks during an outage and after a transient fault: see
+// price_outage_timer.go and transient_fault_recheck.go. Probes keep the status current between
+// ticks that are far apart: see dependency_probes.go.
+//
+// The file of each function or type below states the whole rule:
+//
+//   - When a pushed proposal starts a tick: the types pushes and pushBudget.
+//   - How long a reading waits for a late source: lateSources.
+//   - How long each step of a sale waits: timing.go, from gracePeriod on. The packages execution
+//     and venue each have a file of that name too.
+//   - Which price values a position on every screen: [RunStatus.PnL].
 //
 // # Guarantees
 //

@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/loop/watch"
 )
 
-// This file finds out whether the price sources were edited. core/watch/edited_price_sources.go says what follows.
+// This file finds out whether the price sources were edited. watch.EditedSources says what follows.
 
 // ErrWrongSources means that edited price sources are too far from the venue's own price.
 var ErrWrongSources = errors.New("the edited sources in spec.oracle seem to quote another market")

@@ -8,7 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/loop/watch"
 )
 
-// This file times an outage of the prices while a position is held. core/price_outage.go says when it sells.
+// This file times an outage of the prices while a position is held. Core decides when it sells: see
+// core.OutageParams.
 //
 //   - The time runs from the first reading that is an outage. Sleep and downtime do not count.
 //   - It begins again at each tick at which the venue can take no sell, unless an exchange stop keeps the

@@ -15,13 +15,13 @@ import (
 // This file holds the complete rule by which a bad minute lasts only a minute, even on daily candles:
 //
 //  1. If a tick meets transient faults, the loop keeps checking for them. As soon as one of them is
-//     over, an extra tick runs: see core/extra_tick_counting.go.
+//     over, an extra tick runs: see core.Observation.Extra.
 //  2. A flat agent gets the clean ticks that it needs after an anomaly or an unfilled buy as extra ticks.
 //     A quarantine gets none while they could not be clean, because they would only fill the ledger.
 //  3. A flat agent leaves its candle or sampled bar for the first tick without a fault. So the strategy
 //     sees it once, when its signal can count. The next bar takes the place of one that still waits.
-//  4. A late response waits for a tick without a fault too: see strategy_follow_up.go. So does a long that
-//     was pushed, or whose buy ended unfilled: see core/entry_pending_long.go.
+//  4. A late response waits for a tick without a fault too: see strategy_follow_up.go. So does a
+//     long that was pushed, or whose buy ended unfilled: see core.PendingLong.
 //  5. No cooldown follows an unfilled buy. With a user strategy, sleep and downtime count towards a
 //     cooldown, and towards the age of a position.
 
@@ -235,8 +235,8 @@ func (l *Loop) recheck(running context.Context) error {
 // extraTick runs a tick between the regular ones.
 func (l *Loop) extraTick(ctx context.Context) error { return l.tick(ctx, tickReason{extra: true}) }
 
-// isExtra reports whether a tick is an extra one: see core/tick_interval_conversion.go. On live candles, that is every
-// tick but the first of its interval, whatever has caused it.
+// isExtra reports whether a tick is an extra one: see core.State.RegularMS. On live candles, that
+// is every tick but the first of its interval, whatever has caused it.
 func (l *Loop) isExtra(o *core.Observation, why tickReason) bool {
 	s := &l.state
 	switch {

@@ -9,8 +9,8 @@ import (
 
 // This file holds the complete rule for the tick that a pushed proposal starts. A sender is a stranger.
 //
-//  1. Only a proposal that can change the position starts a tick: see strategy/webhook_tick_schedule.go.
-//  2. It is an extra tick, unless a regular one is due: see core/tick_interval_conversion.go.
+//  1. Only a proposal that can change the position starts a tick: see strategy.Inbox.Plan.
+//  2. It is an extra tick, unless a regular one is due: see core.State.RegularMS.
 //  3. Senders get pushBurst ticks, and one more for each pushPeriod. This bounds the requests to the
 //     exchange, and the ledger's growth. The flat that ends a position is exempt, because each needs a buy.
 //  4. A kernel's own timer counts extra ticks too. While it times a position, senders gain only one tick

@@ -3,7 +3,8 @@
 // also one with a single agent.
 //
 // Start reading at [Run]. The file alone does not decide which agents run: deleting a market from
-// it would then leave that market's position without a daemon. agents_to_run.go has that rule.
+// it would then leave that market's position without a daemon. The function newPlan has that rule,
+// and plan.mountInboxes decides which agent gets a pushed proposal.
 //
 // # Guarantees
 //

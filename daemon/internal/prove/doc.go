@@ -4,6 +4,9 @@
 //
 //	report, err := prove.Prove(ctx, specs, limits, prove.Options{Audit: prove.DefaultAudit})
 //
+// Start reading at [Prove]. The table statements lists what an agent can never do, one [Discipline]
+// each.
+//
 // # Terms
 //
 //   - A discipline is a property to prove, such as that no buy uses stale prices.
@@ -24,10 +27,10 @@
 //
 // The environment is nondeterministic, at every step and in every combination:
 //
-//   - Prices are fresh, one source short of a quorum, or absent. The rule for an outage is the strict
-//     one, a grace that is over or not, or the hold under an open exchange stop. Any tick may have
-//     any of them, so one proof covers all, and an outage of any length. The price is low or not, and
-//     above the target or not. The same goes for trend, volume and profit.
+//   - Prices are fresh, one source short of a quorum, or absent. The rule for an outage is the
+//     strict one, a grace that is over or not, or the hold under an open exchange stop. Any tick
+//     may have any of them, so one proof covers all, and an outage of any length. The price is low
+//     or not, and above the target or not. The same goes for trend, volume and profit.
 //   - The signal is the built-in one, or a user strategy that may propose anything. Any tick may
 //     have either, so one proof covers both. Any tick may be the unlock tick, which asks no
 //     strategy. The nonce discipline shows that it never buys after a sale.
@@ -44,7 +47,8 @@
 //     responses.
 //   - Any number of execution steps may happen between two ticks, with or without a confirmed
 //     breach, a risen trailing stop, a signal to sell a part, and any balance and Lease. Each may
-//     place an exchange stop or not, so one proof covers agents with and without one. See model_between_ticks.go.
+//     place an exchange stop or not, so one proof covers agents with and without one. See
+//     model_between_ticks.go.
 //   - The process may crash after any record. Its state is then encoded, decoded and booted from.
 //     The fallback exit may turn out to have been submitted, and startup reconciliation may still
 //     be in progress at any tick.
@@ -83,13 +87,13 @@
 // coordinator from the first boot with its concrete state.
 //
 // Long limits. Shorter ones represent them, so a quarantine of 100,000 ticks takes no longer to
-// check than one of ten. See counter_abstraction.go for the argument. Options.Exact and every search for a trace
-// use the real limits.
+// check than one of ten. See counter_abstraction.go for the argument. Options.Exact and every
+// search for a trace use the real limits.
 //
 // # What is proven
 //
-// Most disciplines are safety properties that are checked at each tick: see safety_checks.go. Three are
-// liveness properties and need the whole state graph. No position is trapped if the subgraph in
+// Most disciplines are safety properties that are checked at each tick: see safety_checks.go. Three
+// are liveness properties and need the whole state graph. No position is trapped if the subgraph in
 // which an exit is possible has no cycle, and the longest path through it is the reported bound.
 // The same goes for a pending exit, whose bound is three ticks. A quarantine ends if its subgraph
 // has no cycle and its last anomaly comes within failHoldTicks. The judge checks that clearTicks
@@ -105,22 +109,22 @@
 //
 // A discipline can hold merely because its event never happens. The report then marks it as
 // vacuous, and lists the events that were reached. With shortened limits, an event counts as
-// reached if any abstract run reaches it, and a timeout also needs a hold that is long enough. Edited
-// specs must reach each event that the bundled ones reach: see removed_events.go.
+// reached if any abstract run reaches it, and a timeout also needs a hold that is long enough.
+// Edited specs must reach each event that the bundled ones reach: see removed_events.go.
 //
 // A buy must stay possible from every state, on a path without faults: see can_happen_again.go.
 //
 // The search takes the cheapest paths first. A move costs 1, and a move with a fault or a crash
 // costs faultCost. So a counterexample has few faults, and is the shortest with that many. For a
-// liveness violation, it is the path to a cycle, followed by the cycle. Tests replay the traces with
-// core and the embedded engines.
+// liveness violation, it is the path to a cycle, followed by the cycle. Tests replay the traces
+// with core and the embedded engines.
 //
 // # What is not proven
 //
 //   - Arithmetic. The tests of guard and specs show that the guards compute correctly, and that 01
 //     and 02 compare correctly. Prove therefore refuses an edited 01 or 02.
-//   - Any amount of money. The tests of core/budget prove the formulas of the two loss limits with
-//     Z3, and package audit checks the books of a ledger.
+//   - Any amount of money. The tests of package budget prove the formulas of the two loss limits
+//     with Z3, and package audit checks the books of a ledger.
 //   - A sale's price. The price sources in the graph differ only in a step that confirms a stop.
 //     So no pending exit waits because a source is stuck, or contradicts the venue's bid. TestSwarm
 //     in daemon/test/simulation covers that.
@@ -133,9 +137,9 @@
 //   - The wait for an exchange stop that is about to fill. The graph has no clock, so its exits are
 //     never left to the stop, and its bounds do not count ticks within core.Params.StopWaitMS.
 //     The tests in controls check on single ticks and steps when the wait ends.
-//   - That an extra tick neither ages a position nor shortens a cooldown, and that a skipped tick does
-//     shorten one. Every tick in the graph is a regular one that runs, and its bounds count those. The
-//     tests of core and loop cover the difference.
+//   - That an extra tick neither ages a position nor shortens a cooldown, and that a skipped tick
+//     does shorten one. Every tick in the graph is a regular one that runs, and its bounds count
+//     those. The tests of core and loop cover the difference.
 //   - A manual sale. The account in the graph holds no coins of its owner. The tests in controls
 //     check that no order follows one, and the tests of core how it is detected.
 //   - The amount and the entry price of a long. The tests of core and package audit check them.

@@ -3,6 +3,8 @@
 // operator. The report to the operator goes through package lease, in the same write that renews
 // the Lease.
 //
+// Start reading at [Reporter], and at [Status] for what is published.
+//
 // # Usage
 //
 //	srv, err := report.Listen(report.Options{Listen: address, Interval: interval, Log: log})
@@ -18,7 +20,8 @@
 // Set takes no lock and does no I/O, so a slow reader of /statusz can't hold up a tick.
 //
 // /livez fails only if a restart would help: the process runs, but the loop has had no heartbeat
-// for a minute, or ten tick deadlines if that is longer. Waiting, quarantine and a halt do not fail it.
+// for a minute, or ten tick deadlines if that is longer. Waiting, quarantine and a halt do not fail
+// it.
 //
 // /readyz returns a one-line reason when it is not 200. It does not fail in quarantine, because the
 // daemon is still working.

@@ -39,8 +39,8 @@ func (r *Reporter) noteStandIn(boot *core.Boot, quotes []guard.Quote, ms int64) 
 	}
 }
 
-// outagePlan says what the rule in core/price_outage.go does with the position of s. account is that of the
-// last tick.
+// outagePlan says what the rule for an outage (see core.OutageParams) does with the position of s.
+// account is that of the last tick.
 func outagePlan(b *core.Boot, s *core.State, account *core.Account) string {
 	const kept = "the agent keeps the position meanwhile, because "
 	p := &b.Params

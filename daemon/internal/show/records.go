@@ -1,4 +1,3 @@
-// Package show prints the records of a ledger, as a table or as the lines of its segments.
 package show
 
 import (

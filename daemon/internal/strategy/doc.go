@@ -11,6 +11,8 @@
 // A strategy that cannot be asked, such as a TradingView alert, pushes its proposals to an [Inbox].
 // docs/reference/protocol.md specifies the protocol.
 //
+// Start reading at [Exec], which runs a program, or at [HTTP].
+//
 // # Guarantees
 //
 // Ask returns by its deadline, whatever the strategy does, because the tick that waits for it also
@@ -19,6 +21,6 @@
 //
 // # Limitations
 //
-// A program is confined by package sandbox, whose limitations apply. An unconfined one can read what
-// the daemon can.
+// A program is confined by package sandbox, whose limitations apply. An unconfined one can read
+// what the daemon can.
 package strategy

@@ -15,9 +15,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/stored"
 )
 
-// This file persists proposals until a tick has consumed them, even across a restart. Their sender may
-// send them only once, as TradingView does. A stale long can't buy, because it has expired: see
-// core/entry_pending_long.go.
+// This file persists proposals until a tick has consumed them, even across a restart. Their sender
+// may send them only once, as TradingView does. A stale long can't buy, because it has expired: see
+// core.PendingLong.
 
 // savedFiles are in the state folder, and have one savedProposal on each line. Each want has its own, so
 // that no later keep can replace a flat or a long while a tick is still working on it.

@@ -16,7 +16,7 @@ const (
 	shortDelay = 2 * time.Second
 )
 
-// Schedule says when the loop can run a tick. See loop/webhook_ticks.go for the reasons.
+// Schedule says when the loop can run a tick. See the type pushes of package loop for the reasons.
 type Schedule struct {
 	// Regular is the time of the next regular tick.
 	Regular time.Time

@@ -2,6 +2,8 @@
 // [Session] keeps one process for each spec and talks to it over named pipes. [File] starts a
 // process for each tick and uses ordinary files.
 //
+// Start reading at [New].
+//
 // # Generated spec
 //
 // The binary does not get the user's text. It gets a spec that render_spec.go writes from it:

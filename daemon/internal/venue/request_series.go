@@ -16,7 +16,8 @@ type LatencyReporter interface {
 
 // Series is several requests in a row on which a sale depends. With one deadline for all of them, a
 // slow exchange would never get the last one. So each request has its own timeout, and the first
-// request that times out ends the series. loop/execution/slow_exchange.go has the whole rule.
+// request that times out ends the series. The whole rule stands above
+// execution.Executor.VenueLatency.
 type Series struct {
 	Exchange LatencyReporter
 	// Timeout is that of each request. It is at least SlowTimeout while the exchange is slow.

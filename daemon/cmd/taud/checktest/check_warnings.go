@@ -1,5 +1,3 @@
-// Package checktest gives tests outside this command the warnings of taud check, whose package is
-// internal.
 package checktest
 
 import (

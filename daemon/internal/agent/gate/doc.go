@@ -4,4 +4,6 @@
 //
 // A gate never sells, and never delays a sell, so a fault in a gate can cost a buy but can't trap a
 // position. It sees neither the price nor the signal.
+//
+// Start reading at [Add].
 package gate

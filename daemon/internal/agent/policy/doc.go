@@ -12,4 +12,6 @@
 // A Paper agent needs a valid copy only once it has seen an allocation for itself.
 //
 // Package loop decides when a copy takes effect, and package core what it forbids.
+//
+// Start reading at [Poller].
 package policy

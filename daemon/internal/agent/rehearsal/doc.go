@@ -1,16 +1,19 @@
 // Package rehearsal makes one small, attended trade through the daemon's order execution, so that a
-// surprise shows before an agent depends on that exchange. It also tries the streams and the candles.
+// surprise shows before an agent depends on that exchange. It also tries the streams and the
+// candles.
+//
+// Start reading at [Run].
 //
 // # Guarantees
 //
 // Nothing is submitted without the user's consent. Each order is written to a journal and printed
-// first; only a plain sell goes ahead if that write fails. A sell is for no more than the rehearsal's
-// fills have bought. The journal is removed once the fills, the balance and the open orders all show
-// that at most dust is left. Until then, a run only cleans up.
+// first; only a plain sell goes ahead if that write fails. A sell is for no more than the
+// rehearsal's fills have bought. The journal is removed once the fills, the balance and the open
+// orders all show that at most dust is left. Until then, a run only cleans up.
 //
-// As in the daemon, no read lies between the buy and its stop, or between a cancel and the next order.
-// But if the owner has enough coins for an order, a misread status could sell them. Then each order
-// waits until the balance and the open orders confirm the one before.
+// As in the daemon, no read lies between the buy and its stop, or between a cancel and the next
+// order. But if the owner has enough coins for an order, a misread status could sell them. Then
+// each order waits until the balance and the open orders confirm the one before.
 //
 // # Limitations
 //

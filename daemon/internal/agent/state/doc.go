@@ -4,6 +4,8 @@
 // that it writes: the ledger with its key, queued commands, and the record agent.json, which tells
 // other commands where its daemon listens.
 //
+// Start reading at [Agent]. [Selector] decides which agents of a file a command reaches.
+//
 // # Guarantees
 //
 // One daemon holds a state folder at a time, by a lock that ends with its process. No new ledger is

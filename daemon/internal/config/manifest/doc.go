@@ -6,7 +6,9 @@
 //
 //	agent.yaml:14: spec.economics.feeBpsBuy: must be 0 to 5000, got -3
 //
-// The CRD is parsed on first use, and each field's rules are compiled when a manifest first has that
-// field. Neither happens for a manifest that the operator mounted. The package also converts the
-// mission's TOML file.
+// The CRD is parsed on first use, and each field's rules are compiled when a manifest first has
+// that field. Neither happens for a manifest that the operator mounted. The package also converts
+// the mission's TOML file.
+//
+// Start reading at [Load].
 package manifest

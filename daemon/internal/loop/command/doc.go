@@ -1,9 +1,12 @@
 // Package command delivers manual requests to a daemon on the same machine, or in the same pod via
-// kubectl exec. They are the control commands pause, flatten, halt and resume, and approve, deny and resolve.
+// kubectl exec. They are the control commands pause, flatten, halt and resume, and approve, deny
+// and resolve.
 //
 // A request is a file in the "commands" subfolder of the daemon's state folder, which only the
 // daemon's user can access. The file is created atomically, by a rename. If no daemon is running,
 // the request stays queued, so a flatten that is sent during a restart is not lost.
+//
+// Start reading at [Submit] for the sender, and at [Inbox] for the daemon.
 //
 // # Guarantees
 //

@@ -14,8 +14,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/sys/logging"
 )
 
-// This file delivers approvals to the rule in core/entry_approval.go. An approval is a manual request, so a
-// tick follows at once, however long the interval is. Its response is sent after that tick's order.
+// This file delivers approvals to core, which has the rule (see core.Approval). An approval is a
+// manual request, so a tick follows at once, however long the interval is. Its response is sent
+// after that tick's order.
 
 // DrawRequestID gives the tick an ID to use if its buy has to wait for approval. The ID is random,
 // so an approval cannot be written in advance, or reused for a later buy.

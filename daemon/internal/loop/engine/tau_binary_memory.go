@@ -2,8 +2,8 @@ package engine
 
 import "fmt"
 
-// These are the lowest memory limits of a pod in which the Tau binary is started, in bytes. With Tau
-// 0.7.0-alpha, a pod peaked at 107 MiB for the kernel, and at 725 MiB for all nine specs.
+// These are the lowest memory limits of a pod in which the Tau binary is started, in bytes. With
+// Tau 0.7.0-alpha, a pod peaks at 107 MiB for the kernel, and at 725 MiB for all nine specs.
 const (
 	leastKernelMemory = 128 << 20
 	leastAllMemory    = 768 << 20

@@ -1,14 +1,27 @@
 // Package execution submits, polls, cancels and reconciles an agent's orders, and submits the
 // fallback exit. It decides nothing: it carries out the open intent in core's state and records
 // what the venue reports. It knows nothing of ticks. Between them, Execute runs core's execution
-// steps, which sell and manage the exchange stop: see execution_steps.go and exchange_stop_reconciliation.go.
+// steps, which sell and manage the exchange stop: see execution_steps.go and
+// exchange_stop_reconciliation.go.
+//
+// Start reading at [Executor.Submit]. The file of each function or type below states the whole
+// rule:
+//
+//   - An order whose response was lost: [Executor.Reconcile].
+//   - An order that the ledger lacks, found at a start: Executor.beginComparison.
+//   - Such an order, found before a buy: [Executor.PrepareBuy] and strayCheck.
+//   - An order's status that contradicts the balances: disputedOrder.
+//   - What changes while the exchange is slow: [Executor.SellLife] and [Executor.SeriesIfSlow].
+//   - What is submitted if the ledger fails: [Executor.ExitWithoutLedger].
+//   - Which orders are reported as left behind: [LeftOrder].
 //
 // # Guarantees
 //
 // An order is submitted once, and never after the Lease has expired. If its status is unknown, the
-// venue is polled until it is known, or until the user states it: see order_reconciliation.go and unresolved_orders.go.
-// Sending the order again after a timeout could execute it twice. The only order without its own
-// intent record is the fallback exit, which an earlier record authorized: see ledger_failure_exit.go.
+// venue is polled until it is known, or until the user states it: see order_reconciliation.go and
+// unresolved_orders.go. Sending the order again after a timeout could execute it twice. The only
+// order without its own intent record is the fallback exit, which an earlier record authorized: see
+// ledger_failure_exit.go.
 //
 // # An order's life
 //
@@ -20,8 +33,8 @@
 //
 // The caller must commit an intent before it calls Submit. A request that is in flight when the
 // process dies cannot be recalled. Its intent stays open in the ledger and blocks new risk until
-// the venue reports its status. The venue's final report is trusted. The doc of each venue's package says what
-// it guarantees.
+// the venue reports its status. The venue's final report is trusted. The doc of each venue's
+// package says what it guarantees.
 //
 // If the exchange reports both the balances and an order's status wrongly, the daemon believes
 // them. Without an exchange stop it believes the balances alone, and sells a position whose coins

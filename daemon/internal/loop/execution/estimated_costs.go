@@ -18,7 +18,7 @@ import (
 //   - That holds until venue.ListsLag after the buy's expiry. Later coins may be the owner's.
 //   - The cash that has left gives the cost. Other markets spend that cash too, so a cost that the order can't
 //     have had is replaced by the highest that its limit allows.
-//   - The venue is then asked until it reports the cost: see core/reconcile_estimated_cost.go.
+//   - The venue is then asked until it reports the cost: see core.Correction.
 
 const (
 	// costPause is the time between two requests for a cost. After quickCostTries of them it is slowCostPause,

@@ -9,7 +9,7 @@ import (
 )
 
 // This file holds the rules for an exchange stop whose requests may be lost or late. See
-// core/exit_stop_order.go for when one is placed and cancelled.
+// core.StopState for when one is placed and cancelled.
 //
 //   - A working stop is queried at every tick, every 10 s, and each second while an exit waits for
 //     it. A stop in any other state is polled like any open order.

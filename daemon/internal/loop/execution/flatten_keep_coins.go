@@ -7,7 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/venue"
 )
 
-// This file holds what flatten --keep-coins does to orders. See core/flatten_keep_coins.go for its rule.
+// This file holds what flatten --keep-coins does to orders. See core.State.KeepCoins for its rule.
 //
 //   - The command waits for startup reconciliation, which may find that the position is sold, or has
 //     a stop that the ledger lacks. It also waits until the open order has a final status.

@@ -14,7 +14,7 @@ import (
 // fallback exit. It needs no new record, because its ID and terms were recorded with the last
 // outcome. It sells at most the position, limited to the emergency slippage below the last fresh
 // price in the ledger. It is tried once, so it fails if the market has fallen further. See
-// core/exit_fallback_order.go for its terms.
+// core.FallbackExit for its terms.
 //
 // The exit is submitted only while the Lease is held and every earlier order is resolved. An open
 // order is cancelled first. Uniswap cannot cancel, so there a pending order blocks the exit. An

@@ -11,10 +11,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/venue"
 )
 
-// This file finds the sales of core/reconcile_manual_sale.go. The venue's list may lag or fail. So neither a short
-// total balance nor a rejected order is an anomaly until a list is venue.ListsLag newer than the
-// shortfall, or salePatience has passed. After a late status, only the patience counts. Orders are still
-// tried meanwhile.
+// This file finds the sales that core.Params.SaleAdoption books. The venue's list may lag or fail.
+// So neither a short total balance nor a rejected order is an anomaly until a list is
+// venue.ListsLag newer than the shortfall, or salePatience has passed. After a late status, only
+// the patience counts. Orders are still tried meanwhile.
 
 const (
 	salePatience = 2 * time.Minute

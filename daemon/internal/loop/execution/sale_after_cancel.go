@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/venue"
 )
 
-// This file finds the sales of core/reconcile_sale_after_cancel.go.
+// This file finds the sales that core.Params.SaleAfterCancel books.
 //
 // The cancelled stop is placed again, and after such a sale it would sell the owner's coins. So the balance is
 // watched as closely as the venue allows, and read again before each order. The orders are listed only once

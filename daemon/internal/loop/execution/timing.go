@@ -7,7 +7,7 @@ import (
 )
 
 // This file holds the times of orders, and of the reads around them. A request's usual timeout is
-// tick.deadline, and venue/timing.go has the longer times for a slow exchange.
+// tick.deadline, and package venue has the longer times for a slow exchange.
 
 const (
 	// stepOrderLife is the longest time to live of an execution step's sell or stop at an exchange. If

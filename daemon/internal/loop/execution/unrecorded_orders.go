@@ -23,7 +23,8 @@ import (
 //   - An order with neither core.OrderIDMark nor the position's tag is ignored. It is the owner's, another
 //     program's or a rehearsal's.
 //   - An exchange stop that has ended without a fill changed nothing, and is passed over.
-//   - A sell that fits the position is adopted: see core/reconcile_unrecorded_sell.go. The usual query then books it.
+//   - A sell that fits the position is adopted: see core.Params.Adoption. The usual query then
+//     books it.
 //   - A sell with the position's tag that does not fit halts the daemon. It may have sold the position.
 //   - Any other order belongs to a trade that the ledger lacks, and is passed over.
 //

@@ -15,7 +15,7 @@ import (
 )
 
 // This file holds what is known about an order without a final status, and the way out if the venue
-// never reports one: a manual resolution. See core/reconcile_manual_resolution.go for its terms.
+// never reports one: a manual resolution. See core.Resolution for its terms.
 
 const (
 	// maxErrBytes bounds the venue's explanation in records and reports.

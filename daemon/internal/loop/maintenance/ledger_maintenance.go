@@ -1,5 +1,3 @@
-// Package maintenance scrubs and prunes a ledger in the background, and watches its disk. What it finds
-// reaches the loop as anomalies. It can't read or change the loop's state.
 package maintenance
 
 import (

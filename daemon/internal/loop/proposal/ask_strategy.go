@@ -1,6 +1,3 @@
-// Package proposal gets each tick's proposal from the user's strategy. It keeps the strategy's bars,
-// builds its requests, and drains the inbox of a strategy that pushes. It decides nothing: core
-// judges every proposal.
 package proposal
 
 import (

@@ -12,7 +12,8 @@ import (
 )
 
 // This file holds the complete rule for asking the strategy about a live candle. A candle is done
-// only when the strategy has answered it. What a late response may do is up to core/strategy_late_response.go.
+// only when the strategy has answered it. What a late response may do is up to core: see
+// core.Response.
 //
 //  1. A tick waits for strategy.timeout, but its request stays open for RequestLife. The loop checks
 //     the stops meanwhile, and an extra tick takes the late response.

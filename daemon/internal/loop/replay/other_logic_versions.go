@@ -15,8 +15,8 @@ import (
 )
 
 // This file reads the records of another logic version. Nothing is recomputed: the state is taken
-// from the books that those records contain. See core/books_format.go. Besides the books, every version
-// keeps the format of the members that this file and Replayer.track read.
+// from the books that those records contain. See core.Books. Besides the books, every version keeps
+// the format of the members that this file and Replayer.track read.
 
 // Follows reports whether the records since the last boot have another logic version, so that their
 // books are trusted instead of recomputed.

@@ -9,4 +9,6 @@
 //
 // Two engines can agree and still be wrong: they share the spec. They also share the code that
 // writes the spec for the binary.
+//
+// Start reading at [Engine].
 package shadow

@@ -8,7 +8,7 @@ import (
 
 // Gone tracks how long the position's coins have been missing from the account, or their market
 // closed. Call it at each tick. lost is what a write-off would remove now, or zero. why is a
-// message for the user, set once either condition has lasted too long. See core/reconcile_write_off.go.
+// message for the user, set once either condition has lasted too long. See core.Shortfall.
 func (w *Watch) Gone(now Time, o *core.Observation) (lost core.Fill, why string) {
 	s := w.state
 	account := &o.Account

@@ -2,7 +2,8 @@ package watch
 
 import "github.com/taudaemon/taudaemon/daemon/core"
 
-// This file times a tie between the sources and the venue's bid. core/price_disagreement.go says what follows.
+// This file times a tie between the sources and the venue's bid. Core decides what follows: see
+// core.State.Tied.
 //
 // Two ties that are a day apart may be two dips. So while a tie lasts, the prices are read every
 // tiePause, whatever the intervals of the ticks and the stop checks are.

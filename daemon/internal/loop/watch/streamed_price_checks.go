@@ -7,9 +7,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
-// This file schedules the checks of streamed prices, which supplement the polls of price_poll_schedule.go. Each
-// change of a streamed bid triggers a check. A check makes no request, and is cheap unless a quote
-// breaches a limit. core/exit_streamed_prices.go decides when a breach begins an exit.
+// This file schedules the checks of streamed prices, which supplement the polls of
+// price_poll_schedule.go. Each change of a streamed bid triggers a check. A check makes no request,
+// and is cheap unless a quote breaches a limit. core.State.QuoteBreaches decides when a breach
+// begins an exit.
 
 const (
 	// confirmPollInterval is how often the streams are reread while a breach is unconfirmed. A

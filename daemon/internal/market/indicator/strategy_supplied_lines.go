@@ -1,5 +1,3 @@
-// Package indicator holds the lines that a strategy draws on the charts. They are untrusted, and
-// only for display: no decision and no record may depend on them.
 package indicator
 
 import (

@@ -16,9 +16,11 @@
 // handling. A new kind is a type that is a remote.Fetcher, a remote.Listener or a Source, and a
 // case in New. Its credentials are credential.Files.
 //
-// An entry of oracle.exchanges is a [Streamer]: the feed of package stream, with an http source as its
-// fallback.
+// An entry of oracle.exchanges is a [Streamer]: the feed of package stream, with an http source as
+// its fallback.
 //
 // The package does not evaluate prices. Age, median, quorum and freshness belong to
 // daemon/core/guard, so that a replay can judge the recorded quotes again.
+//
+// Start reading at [Source] and [Gather].
 package oracle

@@ -9,6 +9,8 @@
 // without a position, against adversarial spec outputs. The tests expect no forbidden buy, every
 // required exit, and nothing blocked or sold without a cause.
 //
-// That covers one point on each side of a limit. known_gaps_test.go lists what no cause covers. A test
-// fails for a new setting, input or reason code until it has a cause or is listed there.
+// That covers one point on each side of a limit. known_gaps_test.go lists what no cause covers. A
+// test fails for a new setting, input or reason code until it has a cause or is listed there.
+//
+// Start reading at the table causes.
 package controls

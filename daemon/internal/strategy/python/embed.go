@@ -1,5 +1,3 @@
-// Package python holds the Python side of the strategy protocol: the module that a user's script
-// imports, and the adapter that runs a freqtrade class with it.
 package python
 
 import "embed"

@@ -7,6 +7,8 @@
 // JSON-RPC client is our own, because go-ethereum's does not bound the memory that a response
 // takes. Only this package, package oracle and the venue uniswapv2 import go-ethereum.
 //
+// Start reading at [Client].
+//
 // # Guarantees
 //
 // A failed call reports whether the node may have acted on it. No error contains the node's URL,
@@ -14,8 +16,8 @@
 // that the caller knows.
 //
 // Nodes are reached over https, or on loopback. A response is read up to [MaxResponseBytes], or
-// [MaxBlockBytes] for a whole block. No more responses are decoded than calls were made. No redirect is
-// followed. Nothing is sent twice.
+// [MaxBlockBytes] for a whole block. No more responses are decoded than calls were made. No
+// redirect is followed. Nothing is sent twice.
 //
 // # Limitations
 //

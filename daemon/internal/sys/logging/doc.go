@@ -5,4 +5,6 @@
 // TAUD_LOG_LEVEL and spec.logLevel that is set wins. The level can change while the daemon runs.
 // A [Queue] keeps a log that nobody reads from holding up the daemon.
 // The log is for diagnosis; the ledger holds what must be proven later.
+//
+// Start reading at [New].
 package logging

@@ -2,21 +2,22 @@
 // local strategy. They run as the daemon's user, so file permissions protect nothing from them.
 //
 // Landlock limits a program to the files that its [Rules] name. A seccomp filter denies what
-// Landlock does not cover: Unix sockets, ways around its TCP rules, changing a file's mode or owner,
-// and tracing another process or changing its limits or scheduling. None of this needs privileges.
-// On every version of Landlock, a program can neither read nor write other files, nor signal the
-// daemon: what an older version cannot restrict, the filter denies.
-// No thread of the daemon is ever inside a sandbox: see [Start].
+// Landlock does not cover: Unix sockets, ways around its TCP rules, changing a file's mode or
+// owner, and tracing another process or changing its limits or scheduling. None of this needs
+// privileges. On every version of Landlock, a program can neither read nor write other files, nor
+// signal the daemon: what an older version cannot restrict, the filter denies. No thread of the
+// daemon is ever inside a sandbox: see [Start].
+//
+// Start reading at [Rules] and [Start].
 //
 // # Limitations
 //
 // It needs Linux 5.13 on amd64 or arm64, and /proc. Before Linux 6.12, and on early releases of
-// 6.12 to 6.14, a program cannot signal a child or start a session.
-// Before Linux 6.7 it can connect to every port: see [ClosesPorts].
-// A program can learn any file's name, size and times. It can also set the times of the user's files,
-// because a filter that denied this would break touch in the program's own folder.
-// A program can use up the CPU. Limits hold for each process and file, so many of them can use up
-// memory and disk.
+// 6.12 to 6.14, a program cannot signal a child or start a session. Before Linux 6.7 it can connect
+// to every port: see [ClosesPorts]. A program can learn any file's name, size and times. It can
+// also set the times of the user's files, because a filter that denied this would break touch in
+// the program's own folder. A program can use up the CPU. Limits hold for each process and file, so
+// many of them can use up memory and disk.
 package sandbox
 
 import (
@@ -35,8 +36,8 @@ const (
 	sinceSignals  = 6 // Linux 6.12
 )
 
-// Version returns the kernel's Landlock ABI, or 0 without one. It asks once, so that no later error can
-// start a program unconfined. Only tests replace it, to imitate an older kernel.
+// Version returns the kernel's Landlock ABI, or 0 without one. It asks once, so that no later error
+// can start a program unconfined. Only tests replace it, to imitate an older kernel.
 var Version = sync.OnceValue(landlockVersion)
 
 // Check returns ErrUnsupported if this system cannot confine a program, and otherwise nil.
@@ -47,8 +48,8 @@ func Check() error {
 	return nil
 }
 
-// ClosesPorts reports whether this kernel blocks port 80 and Rules.ExceptPort. If not, a program with
-// Network can connect to every port. With ExceptPort, it can then listen on none.
+// ClosesPorts reports whether this kernel blocks port 80 and Rules.ExceptPort. If not, a program
+// with Network can connect to every port. With ExceptPort, it can then listen on none.
 func ClosesPorts() bool { return Version() >= sincePorts }
 
 // Rules list all that a program may access. A folder includes what is below it, and a path that

@@ -1,18 +1,20 @@
 // Package binance trades on the spot market of Binance, its demo, its testnet or Binance.US,
 // through the REST API.
 //
+// Start reading at [New].
+//
 // # Guarantees
 //
-// It is a driver of package spot, which has the order logic and its guarantees. An order's deadline is
-// its timestamp plus its recvWindow, which the exchange checks again before the matching engine gets
-// the order. The filters are read every minute, and after every rejection.
+// It is a driver of package spot, which has the order logic and its guarantees. An order's deadline
+// is its timestamp plus its recvWindow, which the exchange checks again before the matching engine
+// gets the order. The filters are read every minute, and after every rejection.
 //
 // A sell with a trigger is a good-till-cancelled STOP_LOSS_LIMIT order. Where a filter requires it,
 // its limit is raised, at most to the trigger.
 //
 // Self-trade prevention lets an exit through: a sell or a stop that meets a resting buy of the same
-// account expires that buy. A buy that meets a resting sell expires itself. No other order of another
-// client is ever cancelled. See selfTradeModes for symbols that do not allow these modes.
+// account expires that buy. A buy that meets a resting sell expires itself. No other order of
+// another client is ever cancelled. See selfTradeModes for symbols that do not allow these modes.
 //
 // Before a stop is cancelled, the symbol's status, the clock and the price band are read. Then the
 // exchange must validate the next order (order/test) and show the stop as open, or it is kept. Its
@@ -59,9 +61,9 @@
 //
 // # Limitations
 //
-// RSA keys are not supported. In a fast fall, the price band may allow no limit as low
-// as the bid. Sells then expire until the average price has followed, because no market order is ever
-// sent. Binance.US does not document the second check of the recvWindow.
+// RSA keys are not supported. In a fast fall, the price band may allow no limit as low as the bid.
+// Sells then expire until the average price has followed, because no market order is ever sent.
+// Binance.US does not document the second check of the recvWindow.
 //
 // The package was tested against a local server (binancetest), never against the exchange.
 package binance

@@ -1,25 +1,29 @@
 // Package kraken trades on the Kraken spot market through its documented REST API.
 //
+// Start reading at [New].
+//
 // # Guarantees
 //
-// It is a driver of package spot, which has the order logic and its guarantees. An order is one signed
-// AddOrder with cl_ord_id and deadline, and with its fee in quote (fciq). A stop is a stop-loss-limit
-// order on the last trade. It triggers at once if the market is below the trigger already, and then
-// rests as a limit order while the bid is below its limit.
+// It is a driver of package spot, which has the order logic and its guarantees. An order is one
+// signed AddOrder with cl_ord_id and deadline, and with its fee in quote (fciq). A stop is a
+// stop-loss-limit order on the last trade. It triggers at once if the market is below the trigger
+// already, and then rests as a limit order while the bid is below its limit.
 //
 // Self-trade prevention lets an exit through: a sell or a stop that meets a resting buy of the same
 // account cancels that buy. A buy that meets a resting sell is cancelled itself. No other order of
 // the account is ever cancelled.
 //
-// The pair's description is fetched again every 5 minutes, after every rejection, and before a stop is
-// cancelled. The status of the whole exchange is read then too (see system_status.go). The estimate of the
-// exchange's clock is a lower bound (see server_time.go).
+// The pair's description is fetched again every 5 minutes, after every rejection, and before a stop
+// is cancelled. The status of the whole exchange is read then too (see system_status.go). The
+// estimate of the exchange's clock is a lower bound (see server_time.go).
 //
-// However often it is called, a process keeps its private calls within the lowest tier's rate limit,
-// and leaves room for an exit (see rate_limit.go). Several markets can share a key (see shared_api_key.go).
+// However often it is called, a process keeps its private calls within the lowest tier's rate
+// limit, and leaves room for an exit (see rate_limit.go). Several markets can share a key (see
+// shared_api_key.go).
 //
 // A nonce is the Unix time in milliseconds, and strictly increasing. If another program or a wrong
-// clock has moved the key's nonce ahead, the count moves to a larger scale (see request_signing.go).
+// clock has moved the key's nonce ahead, the count moves to a larger scale (see
+// request_signing.go).
 //
 // The credentials are read from their files at every signed request, so a rotation takes effect
 // immediately. While the files cannot be read, the last good ones are used. They are sent only to
@@ -53,10 +57,10 @@
 //
 // # Limitations
 //
-// The exchange accepts deadlines of 2 to 60 s, and an order that expires sooner is not sent. Balances
-// are cached for 4 s unless an order was sent since. While a stop order rests, they and its status
-// are cached for 8 s, but an urgent query and a cancel read the status. Near the rate limit, balances
-// are cached for up to 30 s.
+// The exchange accepts deadlines of 2 to 60 s, and an order that expires sooner is not sent.
+// Balances are cached for 4 s unless an order was sent since. While a stop order rests, they and
+// its status are cached for 8 s, but an urgent query and a cancel read the status. Near the rate
+// limit, balances are cached for up to 30 s.
 //
 // The package was tested against a local server that implements the documented protocol
 // (krakentest), never against the exchange.

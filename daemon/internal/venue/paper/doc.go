@@ -11,10 +11,13 @@
 // keeps resting, and it fills at its limit when the bid returns. One that would trigger on arrival
 // is rejected.
 //
-// Without a bid, the venue refuses orders, like an exchange that can't be reached. After a gap in its
-// prices, a stop order meets the candles that it has missed: see price_gaps.go.
+// Without a bid, the venue refuses orders, like an exchange that can't be reached. After a gap in
+// its prices, a stop order meets the candles that it has missed: see price_gaps.go.
 //
 // With a latency, an order is pending until that time has passed on the venue's clock.
+//
+// Start reading at [Venue]. [Missed] and the type gap have the rule for a stop after a gap in the
+// prices.
 //
 // # Fault injection
 //

@@ -8,4 +8,6 @@
 // venue cannot tell is Unknown, which blocks nothing and is never shown as passed.
 //
 // The result describes one moment. The checks of every tick do not depend on it.
+//
+// Start reading at [Live].
 package preflight

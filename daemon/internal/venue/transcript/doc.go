@@ -12,4 +12,6 @@
 //     eight consecutive letters and digits with a credential, a signature or an account ID.
 //
 // This does not stop an exchange that encodes a secret in prices on purpose.
+//
+// Start reading at [Transcript].
 package transcript

@@ -14,4 +14,6 @@
 //
 // The package makes no trading decisions. The guards, the record and users read the reason in a
 // quote. Replay does not use this package, so jitter does not affect determinism.
+//
+// Start reading at [New].
 package remote

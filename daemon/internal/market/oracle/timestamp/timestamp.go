@@ -1,4 +1,3 @@
-// Package timestamp parses the timestamp formats of price sources.
 package timestamp
 
 import (
