@@ -13,4 +13,6 @@
 //
 // The file kernel/theorems.repl is no spec. Its ending keeps it out of every search for .tau files,
 // and its folder keeps it out of a ConfigMap that is made from this one.
+//
+// Begin reading at [Bundled], and at the head of each spec.
 package specs

@@ -1,6 +1,3 @@
-// Package controlcmd names the commands with which a user stops an agent, resumes it, or sells a part of
-// its position. The command line, the annotation, the request file and the ledger all use this
-// type. It needs only the standard library, so that the API and the daemon's core can import it.
 package controlcmd
 
 // Name is the name of a control command, or empty for none.

@@ -6,6 +6,8 @@
 //
 // The schema validates what it can with CEL rules; there is no webhook. daemon/agentspec
 // validates the rest before a pod is changed, and failures appear in the Stalled condition.
+//
+// Begin reading at [TauDaemonSpec], and then at [TauDaemonStatus] and [Report].
 // +kubebuilder:object:generate=true
 // +groupName=taudaemon.io
 package v1alpha1

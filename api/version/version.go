@@ -1,4 +1,3 @@
-// Package version holds the version of the daemon, the operator and the kubectl plugin.
 package version
 
 import "runtime/debug"

@@ -1,5 +1,3 @@
-// Package crd embeds the generated CustomResourceDefinitions, so that taud can apply the cluster's
-// defaults and validation without a cluster.
 package crd
 
 import _ "embed"

@@ -9,4 +9,7 @@
 //
 // Package plan decides when a template may be applied, and package controllers what happens to an
 // object that already exists.
+//
+// Begin reading at [BuildStatefulSet]. The comment above [BuildLease] and [BuildLeaseCommands], at
+// the top of their file, says who may write which part of the Lease.
 package desired

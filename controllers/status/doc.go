@@ -8,4 +8,8 @@
 //
 // The package is pure: it imports no Kubernetes client and reads no clock. Package controllers
 // writes what it returns.
+//
+// Begin reading at [Compute]. The table states says what each state of an agent means. [SameState]
+// tells the state from the figures, whose write may wait a minute. [Trading] and blockNotice decide
+// which trades and limits become Events.
 package status

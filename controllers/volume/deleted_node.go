@@ -1,5 +1,3 @@
-// Package volume finds out whether a ledger's volume went with its node. The operator and
-// kubectl tau recover share this rule.
 package volume
 
 import (

@@ -2,6 +2,8 @@
 // ledger that was rolled back still verifies by itself, but has forgotten orders and losses. Only a
 // head that is kept elsewhere shows that. The package is pure, without a client, a clock or state.
 //
+// Begin reading at [Judge], which decides when a ledger head is rejected.
+//
 // # Requirements for a head
 //
 // The pinned key must have signed the head's C2SP checkpoint. That is its origin, size and root,
@@ -20,8 +22,8 @@
 //
 // A head without a signature or proof, or with a proof from another size, is Unproven. The previous
 // head remains, and the daemon is sent the size to prove from (v1alpha1.Witnessed). After
-// MaxUnproven more reports without that proof, the head is rejected. verify_ledger_head.go lists all reasons for
-// a rejection.
+// MaxUnproven more reports without that proof, the head is rejected. The file of [Judge] lists all
+// reasons for a rejection.
 //
 // # Key rotation
 //

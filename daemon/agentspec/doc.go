@@ -4,4 +4,7 @@
 //
 // The operator and taud both use it, so they cannot disagree. Every function expects a spec that
 // has the CRD's defaults. The package does no I/O, and links nothing that can trade.
+//
+// Begin reading at [Validate]. [Violations] decides when a spec violates a RiskPolicy, and
+// [IsRuleFile] decides which file next to the specs is a rule.
 package agentspec

@@ -18,7 +18,7 @@ var notInTheBooks = []string{
 	"SellTried", "Refusals", "Resolved", "Foreign",
 	"StopTerms", "Signal", "Request", "Config", "Specs", "ExitRule", "ExitMS",
 	"DeniedUntil", "IntervalMS", "CooldownConverted", "StaleMS", "Gap",
-	"Journal", // replay/other_logic_versions.go carries it over from the snapshots and the books
+	"Journal", // replay.Replayer carries it over from the snapshots and the books
 }
 
 func TestEveryFieldOfTheStateIsInTheBooksOrListed(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 //
 // A change of capital moves cash, peak equity and the day's start by the same amount. So it neither
 // resets a loss nor counts as one, though the same loss is a larger share of a smaller capital.
-// An open position keeps the capital of its buy: see agent/edit_deferral.go.
+// An open position keeps the capital of its buy: see keepEarlierCapital in package agent.
 
 // CashWith returns the cash that the state has after a boot with this capital.
 func (s *State) CashWith(capital fixed.Value) fixed.Value { return s.Cash + capital - s.Capital }

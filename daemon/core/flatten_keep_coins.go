@@ -13,8 +13,9 @@ import (
 //
 //  1. The command names one position, and is refused for any other. A later flatten replaces it
 //     while it waits.
-//  2. The exchange stop is cancelled. A command record states the cancel before it is sent. Until the
-//     stop's status is final, the request waits and no order is submitted: see loop/execution/flatten_keep_coins.go.
+//  2. The exchange stop is cancelled. A command record states the cancel before it is sent. Until
+//     the stop's status is final, the request waits and no order is submitted: see
+//     execution.Executor.HoldOrders.
 //  3. A second command record writes the position off at its mark, which is usually the venue's bid.
 //     The price is capped as in reconcile_write_off.go, so a loss counts against the limits, and a gain does not.
 //  4. The agent is then flattened, and buys nothing until a resume. The specs learn of the position's

@@ -56,7 +56,7 @@ type Boot struct {
 	// KeyDigest is the digest of that API key. No decision depends on it.
 	KeyDigest string `json:"key_digest,omitempty"`
 	// Sources is the digest of the price sources that were last accepted for this market, or "" if
-	// they advance only with ticks. See watch/edited_price_sources.go.
+	// they advance only with ticks. See watch.EditedSources.
 	Sources string `json:"sources,omitempty"`
 	// Oracle describes the price sources of this boot, for auditors. A backtest has none.
 	Oracle Oracle `json:"oracle,omitzero"`

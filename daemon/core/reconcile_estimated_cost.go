@@ -6,8 +6,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the rule for a fill that was booked at an estimated cost, so that its coins could be guarded
-// or sold without waiting for the venue's report. loop/execution/estimated_costs.go estimates, and asks again.
+// This file holds the rule for a fill that was booked at an estimated cost, so that its coins could
+// be guarded or sold without waiting for the venue's report. Package execution estimates, and its
+// Executor.CorrectCost asks again.
 //
 // The state remembers the order as it does a manual resolution. A command record then replaces the estimate:
 //

@@ -6,8 +6,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the rule for a manual sale on an account that has coins of the owner's too. No shortfall
-// shows such a sale. loop/execution/sale_after_cancel.go looks for it.
+// This file holds the rule for a manual sale on an account that has coins of the owner's too. No
+// shortfall shows such a sale. Package execution looks for it: see Executor.SaleCheckAt there.
 //
 // The owner needs no cancel to sell their own coins. So a sale is the position's if all of these hold:
 //

@@ -9,7 +9,7 @@ import (
 
 // This file holds the rule for a sell that the venue lists, and whose record was lost. A command
 // record adopts it as the open intent, and its outcomes are then booked as any others.
-// loop/execution/unrecorded_orders.go finds such sells.
+// execution.Executor.listOrders finds such sells.
 //
 //   - The client order ID of every sell ends with the position's tag. That derives from the ID of the
 //     position's buy, which is never lost. So a sell of the owner or of another agent does not have it.

@@ -3,7 +3,7 @@ package core
 import "cmp"
 
 // This file holds what core decides about a live candle that the strategy did not answer within the
-// candle's own tick. When the strategy is asked again is up to loop/proposal/live_candle_requests.go.
+// candle's own tick. When the strategy is asked again is up to proposal.Collector.askLive.
 //
 //   - The candle stays unanswered until a valid response or the next candle arrives, also across a
 //     restart.

@@ -16,4 +16,6 @@
 //
 // The range is -9223372036.854775808 to 9223372036.854775807. There is no arbitrary precision, and
 // a Value has no unit or currency.
+//
+// Begin reading at [Value] and [MulDiv].
 package fixed

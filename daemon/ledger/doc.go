@@ -4,6 +4,8 @@
 // docs/trust/verify.py is a complete verifier in a few pages of Python. It was written from this
 // specification alone.
 //
+// Begin reading at [Open] and [Ledger.Commit], and at [Verify] for the checks.
+//
 // # Format
 //
 // A ledger is a directory. A segment is a file whose name is the sequence number of its first
@@ -90,9 +92,9 @@
 // Files in .tmp were left half-written by a crash, and the next Open removes them. Other names that
 // look like segments are rejected; all remaining files are ignored.
 //
-// A backup also holds backup.length: the number of its records in decimal, and an LF. [Verify] rejects
-// a directory with fewer records. The file is not signed, so it reveals a copy that was cut off, and not
-// an attack. A backup without the file is accepted.
+// A backup also holds backup.length: the number of its records in decimal, and an LF. [Verify]
+// rejects a directory with fewer records. The file is not signed, so it reveals a copy that was cut
+// off, and not an attack. A backup without the file is accepted.
 //
 // A proof ([Proof]) is a C2SP tlog-proof with the record's line as extra data.
 //
@@ -113,8 +115,8 @@
 // newest snapshot on, and that these records are the end of the tree that the checkpoint signs.
 // [Ledger.Scrub] checks the sealed segments before them. A last line that lacks its LF or has NUL
 // bytes is a torn tail, left by a crash during a write, unless a checkpoint or a known head covers
-// it. Open truncates it, saves it to a file and reports it. Open also continues without a checkpoint
-// that is empty or has NUL bytes, which Verify rejects until the next one is written.
+// it. Open truncates it, saves it to a file and reports it. Open also continues without a
+// checkpoint that is empty or has NUL bytes, which Verify rejects until the next one is written.
 // Anything else is a [CorruptionError], and Open then changes nothing on disk. Examples are a wrong
 // hash, a gap, and a reordered or malformed line. Others are a missing, duplicated or misnamed
 // segment, and a ledger shorter than an externally known head.

@@ -12,4 +12,6 @@
 //
 // The package does not know whether a spec does what its author intended. taud spec prove and the
 // recorded test vectors check that.
+//
+// Begin reading at [Engine], and then at [NewEmbedded].
 package tau

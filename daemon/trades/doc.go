@@ -1,6 +1,9 @@
 // Package trades turns an agent's orders into a list of trades. Backtests, taud trades, taud
-// report, the dashboard and MCP all use it. A [Journal] does the accounting, and a [Reader] gives it
-// the records of a ledger.
+// report, the dashboard and MCP all use it. A [Journal] does the accounting, and a [Reader] gives
+// it the records of a ledger.
+//
+// Begin reading at [Journal], whose file has the rule by which orders become trades. The file of
+// [ReadPeriod] says to which period a trade belongs.
 //
 // # Guarantees
 //
@@ -10,7 +13,7 @@
 // outcome records. A change that belongs to no trade has a row of its own, and so do records that
 // are missing.
 //
-// It reads the books, which every logic version states alike: see core/books_format.go.
+// It reads the books, which every logic version states alike: see core.Books.
 //
 // # Limitations
 //

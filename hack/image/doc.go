@@ -7,4 +7,6 @@
 // The first file is the entrypoint; a pod's `command` chooses another. The image runs as user
 // 65532. Equal files give an equal image, byte for byte: it has no times, no owners, and the
 // order of the command line.
+//
+// Begin reading at run.
 package main

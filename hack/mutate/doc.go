@@ -16,4 +16,6 @@
 // A program that a test builds for itself has no mutants.
 //
 // Survivors do not change the exit status, because some mutants do not change behaviour.
+//
+// Begin reading at main.
 package main

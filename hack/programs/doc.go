@@ -13,4 +13,6 @@
 // KUBERNETES=source, the Kubernetes programs are always built: that is the newest version.
 //
 // Scripts use the command in the folder find.
+//
+// Begin reading at [Set.Find].
 package programs

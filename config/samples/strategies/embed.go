@@ -1,4 +1,3 @@
-// Package strategies holds the sample strategies, of which taud init writes one.
 package strategies
 
 import _ "embed" // for the directive

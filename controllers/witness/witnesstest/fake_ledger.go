@@ -1,5 +1,3 @@
-// Package witnesstest provides a fake ledger for tests. It signs and proves like package
-// daemon/ledger, over synthetic records.
 package witnesstest
 
 import (

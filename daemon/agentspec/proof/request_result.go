@@ -1,6 +1,3 @@
-// Package proof defines the request for a proof of a user's specs, and its result. The daemon, the
-// operator and the prover's process share these types. Package prove does the proving; this one
-// links neither it nor core, so that the operator may use it.
 package proof
 
 import (

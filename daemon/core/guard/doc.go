@@ -14,4 +14,7 @@
 //
 // Overflow returns an error and never wraps around; the caller raises it as an anomaly. The package
 // reads no clock: times are passed as arguments.
+//
+// Begin reading at [Freshness], which finds a price stale, and at [Risk], which finds a risk limit
+// breached.
 package guard

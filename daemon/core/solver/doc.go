@@ -8,4 +8,6 @@
 //
 // [Affordable] sizes a buy. The other results are informational and never decide a trade. The
 // package uses no clock, I/O or floating point.
+//
+// Begin reading at [BreakEven].
 package solver

@@ -1,5 +1,3 @@
-// Package halt puts a halted daemon's report into words, for the operator's conditions, both status
-// commands and the notifications. It reads the report's fields and the catalog of package fault.
 package halt
 
 import (

@@ -1,6 +1,8 @@
 // Package archive copies a ledger to an S3-compatible store as it is written, and restores it from
 // there. daemon/internal/agent/ledger_archive.go says when a daemon does which.
 //
+// Begin reading at [Open], and then at [Writer] and [Archive.Fetch].
+//
 // # Objects
 //
 // Each agent has a prefix of its own. N is a record's number in 20 decimal digits.
@@ -11,11 +13,11 @@
 //
 // If a ledger was pruned before it got an archive, log/0 holds a base.
 //
-// An object is two zstd frames, so `zstd -d` prints its content. The first is a skippable frame with
-// an Ed25519 signature and the JSON header that it signs: the object's name, the length and SHA-256
-// of the second frame, the head that the object leads to, and the ledger's files that sign that head.
-// The key is the ledger's. It is derived from the Secret's ledger-key and the agent's path by
-// HKDF-SHA-256 (RFC 5869), so nothing secret is in the store.
+// An object is two zstd frames, so `zstd -d` prints its content. The first is a skippable frame
+// with an Ed25519 signature and the JSON header that it signs: the object's name, the length and
+// SHA-256 of the second frame, the head that the object leads to, and the ledger's files that sign
+// that head. The key is the ledger's. It is derived from the Secret's ledger-key and the agent's
+// path by HKDF-SHA-256 (RFC 5869), so nothing secret is in the store.
 //
 // # Guarantees
 //
@@ -42,6 +44,7 @@
 // creates succeed. If both succeed, one object replaces the other, which can break the chain.
 //
 // Whoever can write to the bucket can block a writer and a restore, and can delete the newest
-// objects. Only a head that is known from elsewhere shows that. A deleted name can be created again,
-// so a lifecycle rule must keep objects for longer than a superseded daemon may be suspended.
+// objects. Only a head that is known from elsewhere shows that. A deleted name can be created
+// again, so a lifecycle rule must keep objects for longer than a superseded daemon may be
+// suspended.
 package archive

@@ -1,4 +1,3 @@
-// Package period reads the period that a user names, for taud, kubectl tau and MCP.
 package period
 
 import (

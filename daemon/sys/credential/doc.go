@@ -22,6 +22,8 @@
 //
 // A [Dir] is a whole Secret. The configuration inserts its keys into URLs and headers as $(KEY).
 //
+// Begin reading at [File.For], which decides where a credential may be sent.
+//
 // # Guarantees
 //
 // A [File] or [Dir] releases its content only for a specific URL. So a new source or venue cannot

@@ -1,4 +1,3 @@
-// Package datetime reads a time in any notation that a price file or a flag may have.
 package datetime
 
 import (

@@ -1,5 +1,3 @@
-// Package durable writes small files atomically, so that a power failure neither loses nor tears
-// them.
 package durable
 
 import (

@@ -1,4 +1,3 @@
-// Package numeral reads the digits of a decimal number of any size.
 package numeral
 
 import (

@@ -1,5 +1,3 @@
-// Package span parses the durations that users write in limits, rules, signals and flags. The
-// notation is Go's, with the units d, h, m, s and ms. A day is always 24 hours.
 package span
 
 import (

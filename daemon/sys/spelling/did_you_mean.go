@@ -1,4 +1,3 @@
-// Package spelling finds the name that a user meant, for errors that end in "did you mean".
 package spelling
 
 import (

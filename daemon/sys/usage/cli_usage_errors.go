@@ -1,5 +1,3 @@
-// Package usage runs a tree of cobra commands, and words what the libraries report for a beginner.
-// A mistake on the command line gets one line: what is wrong, and what was probably meant.
 package usage
 
 import (

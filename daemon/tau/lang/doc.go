@@ -5,6 +5,8 @@
 // and conditionals. The binary gets that form. [Program.CheckPortable] reports a text that would
 // mean something else to the binary as it is written.
 //
+// Begin reading at [Load], and then at [Machine].
+//
 // # Grammar
 //
 //	spec    = { decl | define | command } ("always" | ("r"|"run") ["always"]) clauses ["."] { command }

@@ -13,6 +13,8 @@
 //
 // With [DefaultSpec] and a constant price, the agent buys 1 at tick 3 and sells it at tick 6.
 //
+// Begin reading at [New].
+//
 // # Processes
 //
 // An [Agent] stands for a ledger folder and the processes that run on it, one after another. Start

@@ -1,5 +1,3 @@
-// Package candletest serves candles as Binance, Bitstamp, Coinbase and Kraken do, with their limits
-// and quirks. docs/internals/guarantee-tests.md lists the sources for those.
 package candletest
 
 import (

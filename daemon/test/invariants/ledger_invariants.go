@@ -1,5 +1,3 @@
-// Package invariants checks on a ledger what no strategy may break. Tests of hostile strategies
-// use it.
 package invariants
 
 import (

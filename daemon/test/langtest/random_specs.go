@@ -1,4 +1,3 @@
-// Package langtest generates random specs and inputs for the tests of everything that runs specs.
 package langtest
 
 import (

@@ -1,4 +1,3 @@
-// Package leasetest talks to an API server with the daemon's own code, for the operator's tests.
 package leasetest
 
 import (

@@ -1,5 +1,3 @@
-// Package screentest has the reports of agents in trouble, on which both status commands must tell
-// the cause once.
 package screentest
 
 import (

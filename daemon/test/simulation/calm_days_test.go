@@ -119,7 +119,8 @@ func expectCalmDays(t *testing.T, from, to uint64, length time.Duration) {
 
 func TestCalmHoursAreSilent(t *testing.T) { expectCalmDays(t, 2, 3, 2*time.Hour) }
 
-// In these seeds, a flat agent once took a few spikes among its rare requests for a slow exchange.
+// In these seeds, a flat agent meets a few spikes among its rare requests. It must not take them
+// for a slow exchange.
 func TestSpikesOfAnIdleAgentAreSilentLong(t *testing.T) {
 	tier.Long(t)
 	for _, seed := range []uint64{42, 62} {

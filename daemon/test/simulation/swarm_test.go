@@ -74,8 +74,8 @@ func TestSwarmOnChainsLong(t *testing.T) {
 	runSwarm(t, drawChainTrial, from, to)
 }
 
-// In seed 32, the tick that booked a buy once sold it with the tip of a buy. In seed 272, a source that hung
-// delayed a flatten by more than a minute.
+// In seed 32, the tick that books a buy also sells it, and must not use the tip of a buy. In seed
+// 272, a source that hangs must not delay a flatten by more than a minute.
 func TestSwarmOnChainsThatFoundFaults(t *testing.T) {
 	runSwarm(t, drawChainTrial, 32, 33)
 	runSwarm(t, drawChainTrial, 272, 273)

@@ -73,9 +73,9 @@ func TestTwinsOnChainsLong(t *testing.T) {
 	}
 }
 
-// Seed 3 once showed failed sources long after an outage. Seed 17 blamed the pool for a rise during one.
-// Seed 15 showed a node as down while a sale waited for its confirmations. In seed 18, a repeated request just
-// misses the strategy's return.
+// In seed 3, sources must not show as failed long after an outage. In seed 17, the pool must not be
+// blamed for a rise during one. In seed 15, a node must not show as down while a sale waits for its
+// confirmations. In seed 18, a repeated request just misses the strategy's return.
 func TestTwinsOnChainsThatFoundFaultsLong(t *testing.T) {
 	tier.Long(t)
 	for _, seed := range []uint64{3, 15, 17, 18} {

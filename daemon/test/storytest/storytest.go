@@ -1,4 +1,3 @@
-// Package storytest checks the history of any ledger against its trades and its ticks.
 package storytest
 
 import (

@@ -1,4 +1,3 @@
-// Package usagetest checks the rules of package usage against every command of a program.
 package usagetest
 
 import (

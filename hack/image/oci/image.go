@@ -1,5 +1,3 @@
-// Package oci builds container images in memory: one layer with the given files. Beside the
-// Dockerfile, it is the only code that assembles images, for tests, `make deploy` and releases.
 package oci
 
 import (

@@ -11,4 +11,6 @@
 // credential helper, and otherwise that of `helm registry login`, in the file that
 // HELM_REGISTRY_CONFIG names. The exit status is 3 if the registry refuses the login, and 2 after
 // any other error.
+//
+// Begin reading at run.
 package main

@@ -4,4 +4,6 @@
 //
 // The pods run on the node of package simulated. Package
 // daemon/test/integration/monitoring tests each rule by itself.
+//
+// Begin reading at TestEveryAlertArrivesForItsCauseLong.
 package alerts

@@ -8,6 +8,8 @@
 //
 // All daemons start within ten seconds, and the kill switch is set meanwhile. Then the fleet is
 // measured at rest, during an upgrade, and after the API server was frozen. Last, some agents are
-// deleted. Two floors are measured too: an informer that only watches the Leases, and a plain client
-// that creates the same objects.
+// deleted. Two floors are measured too: an informer that only watches the Leases, and a plain
+// client that creates the same objects.
+//
+// Begin reading at TestFleetCost.
 package scale

@@ -41,4 +41,6 @@
 //	TAU_DOUBLE_REPLAY=DIR    respond with the rows of DIR/inputs.csv and DIR/outputs.csv
 //	TAU_DOUBLE_READ=FILE:...  try to read these files, and print "Error" where that succeeds
 //	TAU_DOUBLE_TIMES=FILE    append the nanoseconds of each tick, from last input to last output
+//
+// Begin reading at [Main].
 package double

@@ -8,4 +8,6 @@
 //	GET /price    {"recording":"sp500-daily","symbol":"SPX","price":"1455.22",
 //	               "time":1234567890000,"row":0,"date":"2000-01-03"}
 //	GET /healthz  ok
+//
+// Begin reading at newHandler.
 package main

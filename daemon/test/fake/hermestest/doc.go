@@ -3,4 +3,6 @@
 // streams updates as server-sent events.
 //
 // It was written from Hermes' documentation. It is not Hermes.
+//
+// Begin reading at [Server].
 package hermestest

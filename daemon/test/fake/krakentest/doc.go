@@ -8,4 +8,6 @@
 // [Rules] holds what the exchange may change while a client trades.
 //
 // It was written from the exchange's documentation. It is not the exchange.
+//
+// Begin reading at [New].
 package krakentest

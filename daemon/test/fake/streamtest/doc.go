@@ -3,4 +3,6 @@
 //
 // A [Server] is an http.Handler for one market of one exchange. It works on loopback, and under
 // testing/synctest over connections in memory. It was written from the exchanges' documentation.
+//
+// Begin reading at [New].
 package streamtest

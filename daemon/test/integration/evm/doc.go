@@ -4,4 +4,6 @@
 //
 // The tests fetch the packages into the user's cache folder. package-lock.json pins them by their
 // digests, and nothing of them is committed. They need node and npm.
+//
+// Begin reading at TestSellFillsAtThePoolsBid.
 package evm

@@ -5,4 +5,6 @@
 // price feed. The loop runs on the real clock and over TLS. Whatever the network does, no order is
 // sent twice and no fill is lost. The quarantine has the right reason, and the agent trades again
 // when the network recovers.
+//
+// Begin reading at [Setup], and then at [Link].
 package network

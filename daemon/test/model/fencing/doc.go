@@ -17,10 +17,12 @@
 // step in which the exchange may still accept an order. Once all is well again, everything that can
 // be done is done before time passes. So the longest time that a position is alone is exact.
 //
-// A second model, in failover_model.go, gives the agent an archive and a standby on another volume. It
-// checks that no position is bought or sold twice, that no volume with the only copy of a record is
-// deleted, and that the agent can run again from every state. Its Lease is never edited or deleted,
-// and its venue lists every sale. TestFailoverNeedsItsRulesLong prints its traces.
+// A second model, in failover_model.go, gives the agent an archive and a standby on another volume.
+// It checks that no position is bought or sold twice, that no volume with the only copy of a record
+// is deleted, and that the agent can run again from every state. Its Lease is never edited or
+// deleted, and its venue lists every sale. TestFailoverNeedsItsRulesLong prints its traces.
 //
 // Change a rule here first, and then in daemon/internal/lease or in controllers.
+//
+// Begin reading at TestRulesHoldInEveryStateLong.
 package fencing

@@ -67,7 +67,8 @@ func wantWrong(t *testing.T, found result, wrong string) {
 	}
 }
 
-// TestOldRulesFailLong finds the defects that chaos tests on a real cluster found in the old rules.
+// TestOldRulesFailLong checks that the model finds the defects of weaker rules, which also show on
+// a real cluster.
 func TestOldRulesFailLong(t *testing.T) {
 	tier.Long(t)
 	for _, c := range []struct {

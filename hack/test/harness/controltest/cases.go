@@ -1,5 +1,3 @@
-// Package controltest has what every control command must do in every state. The tests of each way
-// to give a command share these cases. They are literal, and not derived from the daemon's table.
 package controltest
 
 import "github.com/taudaemon/taudaemon/api/controlcmd"

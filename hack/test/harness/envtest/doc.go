@@ -13,4 +13,6 @@
 //	}
 //
 // The API server and etcd end with the test binary, also after Ctrl-C, a panic or a timeout.
+//
+// Begin reading at [Run].
 package envtest

@@ -1,5 +1,3 @@
-// Package port finds a TCP port for a program that opens its listener itself, and keeps tests on
-// this machine's network.
 package port
 
 import (

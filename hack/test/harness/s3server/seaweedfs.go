@@ -1,5 +1,3 @@
-// Package s3server starts a real S3 server, SeaweedFS or MinIO, for tests of the ledger's archive. The
-// server speaks plain HTTP on loopback, requires signed requests, and has one empty bucket.
 package s3server
 
 import (

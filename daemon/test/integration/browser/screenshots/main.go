@@ -1,6 +1,3 @@
-// Command screenshots takes the pictures of the docs: a backtest's report, and the dashboard of make try.
-//
-//	make screenshots
 package main
 
 import (
