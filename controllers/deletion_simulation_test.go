@@ -150,6 +150,8 @@ func TestFixedDeletionWalksLong(t *testing.T) {
 	TestFixedDeletionWalks(t)
 }
 
+// TestDeletionWalksLong checks that a Live position has a daemon, or a status that says that it has
+// none, in any order of events.
 func TestDeletionWalksLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()

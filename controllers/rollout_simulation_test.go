@@ -153,6 +153,8 @@ func TestRolloutWalksThatOnceFailed(t *testing.T) {
 	}
 }
 
+// TestRolloutWalks checks that no order of events undoes a trial, and that nothing is bought while
+// edited limits wait.
 func TestRolloutWalks(t *testing.T) {
 	t.Parallel()
 	if *oneWalk != "" {

@@ -70,6 +70,8 @@ func decode(t *testing.T, resource map[string]any, into any) {
 	}
 }
 
+// TestEveryListMapAndStringOfASpecIsBounded checks that a tenant's manifest costs the operator a
+// bounded amount.
 func TestEveryListMapAndStringOfASpecIsBounded(t *testing.T) {
 	tried := 0
 	for plural, problemOf := range map[string]func(resource map[string]any) string{

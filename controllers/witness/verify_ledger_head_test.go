@@ -11,6 +11,8 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
 )
 
+// TestHeadIsAcceptedOnlyWithSignatureAndProof checks that the operator accepts only a signed head
+// that extends the last one.
 func TestHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
 	for name, test := range map[string]struct {
 		change func(*Case)

@@ -101,6 +101,8 @@ func TestSellQuantity(t *testing.T) {
 	}
 }
 
+// TestOnlyTheLeaseOrAnOrderOfOursBlocksASell checks that a sell needs only the Lease, and a known
+// status for earlier orders.
 func TestOnlyTheLeaseOrAnOrderOfOursBlocksASell(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := State{Position: Position{Qty: fixed.Value(rapid.Int64Range(1, 20).Draw(t, "position"))}}

@@ -37,6 +37,8 @@ func (w *world) restart(balance core.Account) {
 	w.state = core.ApplyBoot(snap.State, &boot)
 }
 
+// TestNoSpecSwitchesOffARequiredExit checks that a breached limit, stale prices, an anomaly and
+// flatten force an exit.
 func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
 	// The kernel ignores prices, freshness and failures, and monitor 04 does not notice.
 	edits := []string{

@@ -224,6 +224,7 @@ func tamperings(t testing.TB, good, alien, older map[string]string) []tampering 
 	)
 }
 
+// TestEveryTamperingIsFound checks that no record is changed or removed undetected.
 func TestEveryTamperingIsFound(t *testing.T) {
 	t.Parallel()
 	good, head := tamperLedger(t, "ours", 1)

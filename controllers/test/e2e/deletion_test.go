@@ -27,7 +27,8 @@ import (
 // childKinds are the kinds of the objects that a TauDaemon owns.
 const childKinds = "statefulsets,services,configmaps,serviceaccounts,roles,rolebindings,leases,networkpolicies"
 
-// TestDeletionAbandonsNoPosition is not parallel, because it runs eight agents at a time.
+// TestDeletionAbandonsNoPosition checks that a deleted or suspended agent on real nodes sells after
+// a jump past its stop order. It is not parallel, because it runs eight agents at a time.
 func TestDeletionAbandonsNoPosition(t *testing.T) {
 	runUnstarted(t, map[string]func(*editor){
 		"background": deletedWith("background"),

@@ -119,7 +119,8 @@ func (b *auditedBucket) expect(path string, code int, want string) {
 	}
 }
 
-// TestAuditOnARealStoreLong follows "Audit someone else's agent" in docs/trust/audit.md.
+// TestAuditOnARealStoreLong checks that an auditor's bucket shows a replaced or deleted record. It
+// follows "Audit someone else's agent" in docs/trust/audit.md.
 func TestAuditOnARealStoreLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()

@@ -128,6 +128,8 @@ func (s *screens) expect(screen, got string, want ...string) {
 	}
 }
 
+// TestScreensAgreeWithTheExchangeBetweenTwoTicksLong checks that every screen shows the exchange's
+// books at the latest mark.
 func TestScreensAgreeWithTheExchangeBetweenTwoTicksLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()

@@ -179,6 +179,8 @@ func solve(t *testing.T, text string) []string {
 	return strings.Fields(string(out))
 }
 
+// TestZ3ProvesTheFiveClaimsLong checks that the formulas that size a buy keep both loss limits, for
+// all settings.
 func TestZ3ProvesTheFiveClaimsLong(t *testing.T) {
 	tier.Long(t)
 	s := proof()

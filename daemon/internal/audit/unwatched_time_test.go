@@ -78,6 +78,7 @@ func noPrices(context.Context, uint64, int64) []guard.Quote {
 	return []guard.Quote{q, q, q}
 }
 
+// TestUnwatchedTime checks that the audit warns of a position that nothing watched.
 func TestUnwatchedTime(t *testing.T) {
 	const exchangeStop = "risk: {exchangeStop: true}"
 	type owner = *agenttest.OwnersMarket

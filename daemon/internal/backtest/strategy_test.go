@@ -85,8 +85,9 @@ func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backt
 	return s, dir
 }
 
-// TestHostileStrategyBreaksNoDisciplineLong lets hostile.py trade for 100,000 ticks. Then it reads the
-// ledger, and replays it without the strategy.
+// TestHostileStrategyBreaksNoDisciplineLong checks that no proposal bypasses a guard or disables a
+// stop. It lets hostile.py trade for 100,000 ticks. Then it reads the ledger, and replays it
+// without the strategy.
 func TestHostileStrategyBreaksNoDisciplineLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)

@@ -17,9 +17,10 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestNeverTwoMayAct runs three pods that boot, are cut off, hang, are killed and give the Lease
-// back. Requests come late, and requests or answers are lost. Each pod's clock is up to 4 % wrong.
-// The user edits the Lease and deletes it, and the operator recreates it.
+// TestNeverTwoMayAct checks that two daemons that share a Lease never act at once. It runs three
+// pods that boot, are cut off, hang, are killed and give the Lease back. Requests come late, and
+// requests or answers are lost. Each pod's clock is up to 4 % wrong. The user edits the Lease and
+// deletes it, and the operator recreates it.
 //
 // At no time may two daemons act. With a ledger on a common volume, whose lock all pods share,
 // epochs only grow too.

@@ -63,6 +63,8 @@ func TestOnlyA404MeansThatThereIsNoRiskPolicy(t *testing.T) {
 	}
 }
 
+// TestRiskPolicyIsReadWithTheCheapestRequest checks that the kill switch also arrives while the API
+// server's cache is stuck.
 func TestRiskPolicyIsReadWithTheCheapestRequest(t *testing.T) {
 	first := storedPolicy{"a", 1, "Off", `{"budget":"1"}`}
 	paused := storedPolicy{"a", 1, "Pause", `{"budget":"1"}`}

@@ -22,9 +22,10 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// TestLedgerThatFailsAtAnyCommit breaks the ledger at each commit of a run that trades. The failed
-// record is missing on the disk, or complete, or torn. Whatever is held then is sold by the
-// fallback exit, and the daemon halts. After a restart, at once or later, ledger and venue agree.
+// TestLedgerThatFailsAtAnyCommit checks that an order is on disk before it is submitted. It breaks
+// the ledger at each commit of a run that trades. The failed record is missing on the disk, or
+// complete, or torn. Whatever is held then is sold by the fallback exit, and the daemon halts.
+// After a restart, at once or later, ledger and venue agree.
 func TestLedgerThatFailsAtAnyCommit(t *testing.T) {
 	// The exit's limit dates from the last recorded tick, and these prices fall by over 3 % in one.
 	const spec = "risk: {emergencySlippageBps: 500}"

@@ -55,7 +55,8 @@ const (
 	stopless climate = "stopless"
 )
 
-// TestNoLossExceedsItsAmount runs the loop on random markets, with hostile strategies, restarts,
+// TestNoLossExceedsItsAmount checks that no run loses more than either loss limit, under the
+// guarantee's conditions. It runs the loop on random markets, with hostile strategies, restarts,
 // resumes, edits, deposits, withdrawals, and clocks that are a day off. The venue fills in parts
 // and at the limit, and takes fees in coins. Package losstest judges its fills.
 func TestNoLossExceedsItsAmount(t *testing.T) {

@@ -192,6 +192,8 @@ func brokenTerm(r *longRecord, newest pushedSignal, exitBegan uint64) string {
 	return ""
 }
 
+// TestBuysObeyTheNewestSignal checks that each buy obeys the newest long, and that no long from
+// before an exit buys after it.
 func TestBuysObeyTheNewestSignal(t *testing.T) {
 	t.Parallel()
 	seeds := tier.Size(t, 6, 100)

@@ -65,6 +65,7 @@ func (g *guarded) fillInPart() {
 	}
 }
 
+// TestFallThroughTheTriggerNeedsNoRequest checks that the stop order at the exchange is the exit.
 func TestFallThroughTheTriggerNeedsNoRequest(t *testing.T) {
 	for name, refused := range map[string][]string{
 		"no fault":   nil,

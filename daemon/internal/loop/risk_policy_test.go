@@ -574,6 +574,8 @@ func TestUnreadablePolicyBlocksBuysAndNeitherCausesNorDelaysASell(t *testing.T) 
 	d.finish()
 }
 
+// TestNoBuyOutlivesTheCopyOfThePolicy checks that no buy executes later than 30 s after the policy
+// was last read.
 func TestNoBuyOutlivesTheCopyOfThePolicy(t *testing.T) {
 	d := newDesk(t, false)
 	d.Edit = func(c *config.Config) { c.Tick.Deadline = time.Minute }

@@ -352,6 +352,8 @@ func TestLateLongBuysOnceAndOnlyInTime(t *testing.T) {
 	})
 }
 
+// TestUnansweredCandleDelaysNoExitAndCausesNone checks that a slow or failing strategy delays no
+// exit, and causes none.
 func TestUnansweredCandleDelaysNoExitAndCausesNone(t *testing.T) {
 	const bought = "10m0s buy Kernel"
 	runScripts(t, []scripted{

@@ -470,6 +470,8 @@ func TestRefusalOutlastsAnOutageUntilTheSecretChanges(t *testing.T) {
 	})
 }
 
+// TestBadArchiveIsRefusedAndNothingIsOverwritten checks that a truncated, reordered, edited or
+// foreign archive is refused.
 func TestBadArchiveIsRefusedAndNothingIsOverwritten(t *testing.T) {
 	edit := func(change func(objects map[string][]byte)) func(*world) {
 		return func(w *world) { w.store.Edit(change) }

@@ -360,7 +360,8 @@ func (w *world) fetchArchive() (string, error) {
 		own.Head, fetched.Head)
 }
 
-// TestLostDiskCostsNothing runs on a host and in a cluster, with coins of the account's owner.
+// TestLostDiskCostsNothing checks that an empty volume restores itself from the archive. It runs on
+// a host and in a cluster, with coins of the account's owner.
 func TestLostDiskCostsNothing(t *testing.T) {
 	const adopted = "an adopted sell"
 	for _, c := range []struct{ script, want string }{

@@ -122,6 +122,8 @@ func dependencyCaseNamed(name string) dependencyCase {
 	return all[slices.IndexFunc(all, func(c dependencyCase) bool { return c.String() == name })]
 }
 
+// TestBrokenDependency checks that the status names a broken key, Secret or service, that a failed
+// probe does not end that problem, and that listing it sells nothing.
 func TestBrokenDependency(t *testing.T) {
 	for _, c := range tier.QuarterOf(t, tier.Share(t, 39, dependencyCases())) {
 		t.Run(c.String(), func(t *testing.T) { c.run(t) })

@@ -151,11 +151,15 @@ func drawDisagreement(seed uint64) script {
 	return must(parseDisagreement(head + ": " + strings.Join(p.steps, " ")))
 }
 
+// TestDisagreements checks that the agent holds one position at most, sells none of the owner's
+// coins, and leaves no stop order behind, while its ledger and the exchange disagree.
 func TestDisagreements(t *testing.T) {
 	from, to := seedRange(t, shortDisagreements)
 	runDisagreements(t, from, to)
 }
 
+// TestDisagreementsWithMoreSeedsLong checks that the properties of TestDisagreements hold for more
+// seeds.
 func TestDisagreementsWithMoreSeedsLong(t *testing.T) {
 	tier.Long(t)
 	if *seedsFlag != "" {
@@ -215,6 +219,8 @@ func TestOldDataFolderBuysNothingAndKeepsGuarding(t *testing.T) {
 	})
 }
 
+// TestKeyOfAnotherAccountChangesNothing checks that another account gets no order, and that a
+// rotated key delays no sale.
 func TestKeyOfAnotherAccountChangesNothing(t *testing.T) {
 	runDisagreementCases(t, map[string]string{
 		"it is corrected": "15s stop: buy key=empty wait=1m key=own wait=80s fall=350",
@@ -222,12 +228,16 @@ func TestKeyOfAnotherAccountChangesNothing(t *testing.T) {
 	})
 }
 
+// TestEmptyBalancesSellNothing checks that balances that read empty sell nothing while the stop
+// order is open.
 func TestEmptyBalancesSellNothing(t *testing.T) {
 	runDisagreementCases(t, map[string]string{
 		"for 40 s": "15s stop: buy wait=15s wrong=balances wait=40s",
 	})
 }
 
+// TestWrongStatusSellsNoneOfTheOwnersCoins checks that a wrong status of an order causes no second
+// order.
 func TestWrongStatusSellsNoneOfTheOwnersCoins(t *testing.T) {
 	runDisagreementCases(t, map[string]string{
 		"a resting stop seems cancelled": "1h stop: buy wrong=cancelled wait=30s fall=700",

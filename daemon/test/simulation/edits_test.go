@@ -203,6 +203,8 @@ func TestEditOfSomeFields(t *testing.T) {
 	}
 }
 
+// TestEditOfEveryFieldLong checks that an edit of the size neither sells a position nor moves its
+// stop.
 func TestEditOfEveryFieldLong(t *testing.T) {
 	tier.Long(t)
 	for _, field := range slices.Sorted(maps.Keys(editValues)) {

@@ -191,6 +191,8 @@ func refuseEach(t *testing.T, interval, class string, steps []tradeStep, chosen 
 	}
 }
 
+// TestOneRefusedOrderChangesNothing checks that one refused order leaves the position as it would
+// have been.
 func TestOneRefusedOrderChangesNothing(t *testing.T) {
 	refuseEach(t, "1m", "order", tradeSteps, func(n int, r refusal) bool {
 		inSample := n%70 == 0 || strings.Contains(r.body, "nonce")

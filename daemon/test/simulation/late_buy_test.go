@@ -104,6 +104,7 @@ func TestLateBuyGetsItsStopAndItsTrueCost(t *testing.T) {
 	}
 }
 
+// TestCostThatStays0TrapsNothing checks that a buy whose reported cost is 0 still gets its stop.
 func TestCostThatStays0TrapsNothing(t *testing.T) {
 	for _, venue := range []string{"kraken KCS", "binance BCS"} {
 		trial := must(parseTrial(withInitFile(venue + " stay flat; nocost=24h")))

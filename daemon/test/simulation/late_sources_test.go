@@ -124,6 +124,7 @@ func (s *swarmWorld) holdFor(tr *trade, d time.Duration) {
 	}
 }
 
+// TestHungSourceDelaysNoExit checks that a source that hangs delays an exit by at most 3 s.
 func TestHungSourceDelaysNoExit(t *testing.T) {
 	from, to := seedRange(t, shortHungSeeds)
 	compareHungRuns(t, from, to)

@@ -161,7 +161,9 @@ func keepsItsAmounts(w *world, b books) error {
 // hasStop reports whether the last buy had a stop.
 func (w *world) hasStop() bool { return w.losses.Floor() > 0 }
 
-// The trades are those that the exchange sees. The first one loses about 6.50 of the day's 10.
+// TestLossLimitOutlastsRestartsAndWrongClocks checks that a restart forgets no loss, even with a
+// clock that is a day off. The trades are those that the exchange sees. The first one loses about
+// 6.50 of the day's 10.
 func TestLossLimitOutlastsRestartsAndWrongClocks(t *testing.T) {
 	for _, c := range []struct {
 		name, script string

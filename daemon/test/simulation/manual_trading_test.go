@@ -336,6 +336,8 @@ func (m *meddler) ownCoinsCase() string {
 	return string(ownCoinsSold)
 }
 
+// TestOwnerWhoActsInTheApp checks that the position has its stop or the owner is told, whatever the
+// owner does in the exchange's app.
 func TestOwnerWhoActsInTheApp(t *testing.T) {
 	from, to := seedRange(t, 2)
 	runMeddlers(t, from, to)

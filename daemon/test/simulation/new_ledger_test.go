@@ -38,6 +38,8 @@ func (w *world) addPastOrders(count int, age time.Duration, idPrefix string) {
 	}
 }
 
+// TestNewLedgerLooksBackAYear checks that a new ledger pauses if an agent has traded its market
+// within a year.
 func TestNewLedgerLooksBackAYear(t *testing.T) {
 	const day = 24 * time.Hour
 	type orders struct {

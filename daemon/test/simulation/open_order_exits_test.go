@@ -66,6 +66,8 @@ func dailyScript(venue, traits, events string) script {
 // shortenHold bounds the event hold, which waits for three intervals. The manifest is written already.
 func shortenHold(w *world) { w.interval = 2 * time.Minute }
 
+// TestEveryExitWorksInEveryPhaseOfAnOrder checks that a flatten, a stop or the end of the trading
+// hours sells in every phase of an open order.
 func TestEveryExitWorksInEveryPhaseOfAnOrder(t *testing.T) {
 	for _, at := range []struct {
 		venue, traits string

@@ -35,6 +35,8 @@ func withInitFile(line string) string {
 	return line + "; strategy.inbox={secretRef: {name: inbox}}"
 }
 
+// TestExitSurvivesALateStatus checks that a late status of a cancel delays no exit, and sells no
+// coin of the owner.
 func TestExitSurvivesALateStatus(t *testing.T) {
 	const s = time.Second
 	const trailing = "; risk.trailingStopBps=300"

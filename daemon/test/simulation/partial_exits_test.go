@@ -143,8 +143,10 @@ func (w *world) expectHalfSold() {
 	w.judgeEnd()
 }
 
-// A partial exit takes three requests: the cancel, the sell and the new stop. Each has a record before it, and one
-// after it. The daemon dies during and after each of those six.
+// TestPartialExitIsSoldOnceWhateverFailsLong checks that a partial exit happens once, and that the
+// rest gets its stop. A partial exit takes three requests: the cancel, the sell and the new stop.
+// Each has a record before it, and one after it. The daemon dies during and after each of those
+// six.
 func TestPartialExitIsSoldOnceWhateverFailsLong(t *testing.T) {
 	tier.Long(t)
 	faults := []string{

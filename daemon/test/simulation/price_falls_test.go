@@ -338,6 +338,7 @@ func TestMoreFallsLong(t *testing.T) {
 	runFalls(t, drawFall, from, to)
 }
 
+// TestSlowFalls checks that a steep fall at a slow exchange is left to the exchange stop.
 func TestSlowFalls(t *testing.T) {
 	from, to := seedRange(t, shortSlowFalls)
 	runFalls(t, drawSlowFall, from, to)
@@ -418,8 +419,9 @@ func TestFallsLong(t *testing.T) {
 	TestFalls(t)
 }
 
-// The price has risen by a quarter, to 2,514. The stop is raised to 2,413, and the band lifts its
-// limit from 1,902 to 2,013. No drawn fall rises that far.
+// TestRaisedStopAtBinanceSellsDownToTheBand checks that the exchange stop follows the strategy's
+// stop after a large rise. The price has risen by a quarter, to 2,514. The stop is raised to 2,413,
+// and the band lifts its limit from 1,902 to 2,013. No drawn fall rises that far.
 func TestRaisedStopAtBinanceSellsDownToTheBand(t *testing.T) {
 	const raised = "binance 5s stop: hold slide=-100/23s level=stop/-400 wait=15s"
 	for _, c := range []struct {

@@ -229,6 +229,8 @@ func (s *signalRun) judgeOtherMessages() {
 	}
 }
 
+// TestSignalsHaveAVisibleEnd checks that each candle and each pushed signal is carried out at most
+// once, or explained.
 func TestSignalsHaveAVisibleEnd(t *testing.T) {
 	from, to := seedRange(t, shortSignalSeeds)
 	runSignalSeeds(t, from, to)

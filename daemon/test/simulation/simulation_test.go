@@ -64,6 +64,8 @@ func seedRange(t *testing.T, n uint64) (from, to uint64) {
 	return from, to
 }
 
+// TestSimulation checks that the exchange's books keep every invariant under random faults. For
+// example, they have no order twice.
 func TestSimulation(t *testing.T) {
 	from, to := seedRange(t, shortSeeds)
 	runSeeds(t, from, to)

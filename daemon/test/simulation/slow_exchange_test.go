@@ -33,6 +33,8 @@ func slowTrials() (all []string) {
 	return all
 }
 
+// TestSlowExchangeKeepsItsPromise checks that an exit sells, a buy gets its stop, and no order
+// outlives the Lease, while each response takes at most 10 s.
 func TestSlowExchangeKeepsItsPromise(t *testing.T) {
 	for _, line := range tier.QuarterOf(t, tier.Share(t, 100, slowTrials())) {
 		v := runLine(t, line)
@@ -235,6 +237,8 @@ func TestSlowShutdownPlacesAStopAfterAMissedSell(t *testing.T) {
 	}
 }
 
+// TestSlowSaleMeetsTheEndOfItsDaemon checks that a shutdown, a restore or the end of the Lease
+// leaves either one sale or the stop.
 func TestSlowSaleMeetsTheEndOfItsDaemon(t *testing.T) {
 	const slow = "delay=private/before/"
 	for name, c := range map[string]slowScript{

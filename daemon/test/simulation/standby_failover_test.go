@@ -127,7 +127,8 @@ func (w *world) addKeys() exchange {
 	return foreign
 }
 
-// TestRestoreNeedsTheLedgersAccountLong runs on a host. Two restarts put snapshots after the buy.
+// TestRestoreNeedsTheLedgersAccountLong checks that a restore on another account halts, and that a
+// rotated key takes over. It runs on a host. Two restarts put snapshots after the buy.
 func TestRestoreNeedsTheLedgersAccountLong(t *testing.T) {
 	tier.Long(t)
 	type outcome struct {
@@ -172,8 +173,9 @@ func TestRestoreNeedsTheLedgersAccountLong(t *testing.T) {
 	}
 }
 
-// TestStandbyAndOriginalShareALeaseLong starts a standby while the original holds a position and still
-// leads. The original then loses the API server for two minutes.
+// TestStandbyAndOriginalShareALeaseLong checks that a standby pod repeats no order, and gives way
+// if it can't take over. It starts a standby while the original holds a position and still leads.
+// The original then loses the API server for two minutes.
 func TestStandbyAndOriginalShareALeaseLong(t *testing.T) {
 	tier.Long(t)
 	// During and After are the reports at the end of the partition, and 40 s later.

@@ -41,6 +41,8 @@ var appSalePhases = map[string]struct{ before, between, after string }{
 	"cutoff":    {between: "wait", after: "crash wait"},
 }
 
+// TestSwarmWithSalesInTheApp checks that a sale after a cancel of the stop is booked, and that
+// looking for it delays no exit.
 func TestSwarmWithSalesInTheApp(t *testing.T) {
 	from, to := seedRange(t, shortAppSaleSwarm)
 	runSwarm(t, drawAppSaleTrial, from, to)

@@ -94,16 +94,23 @@ var sourceDownCases = []fixedCase{
 	},
 }
 
+// TestExitIgnoresAStrictQuorum checks that a quorum that is stricter about buys takes no exit away.
 func TestExitIgnoresAStrictQuorum(t *testing.T) { runCases(t, strictQuorumCases, "") }
 
+// TestExitOutwaitsAStuckSource checks that a stuck source delays a sale by at most 90 s.
 func TestExitOutwaitsAStuckSource(t *testing.T) { runCases(t, stuckSourceCases, "") }
 
+// TestExitOutwaitsAStuckSourceAtDailyTicks checks that the 90 s of TestExitOutwaitsAStuckSource do
+// not depend on the tick interval.
 func TestExitOutwaitsAStuckSourceAtDailyTicks(t *testing.T) {
 	runCases(t, stuckSourceCases, dailyTicks)
 }
 
+// TestExitDoesNotSellAtTheBottomOfADip checks that a brief dip at the venue alone is not sold below
+// the floor.
 func TestExitDoesNotSellAtTheBottomOfADip(t *testing.T) { runCases(t, venueDipCases, "") }
 
+// TestExitIgnoresMaxSkew checks that a maxSkew that is stricter about buys takes no exit away.
 func TestExitIgnoresMaxSkew(t *testing.T) { runCases(t, wrongClockCases, "") }
 
 func TestExitHasAPriceWhileOneSourceIsDown(t *testing.T) { runCases(t, sourceDownCases, "") }

@@ -31,6 +31,8 @@ var (
 	lateResponses    = []string{"oldstatus", "oldbalances", "unheld"}
 )
 
+// TestSwarmOnOrdinaryDays checks that the swarm's properties hold with what users meet on ordinary
+// days, such as the late status of a cancel.
 func TestSwarmOnOrdinaryDays(t *testing.T) {
 	from, to := seedRange(t, shortOrdinarySwarm)
 	runSwarm(t, drawOrdinaryTrial, from, to)

@@ -20,11 +20,14 @@ const (
 	longChainSwarm = 80
 )
 
+// TestSwarm checks that a stop or a flatten sells in time under drawn manifests and faults, and
+// that nothing is sold without a cause.
 func TestSwarm(t *testing.T) {
 	from, to := seedRange(t, shortSwarm)
 	runSwarm(t, drawTrial, from, to)
 }
 
+// TestSwarmWithMoreSeedsLong checks that the properties of TestSwarm hold for more seeds.
 func TestSwarmWithMoreSeedsLong(t *testing.T) {
 	tier.Long(t)
 	if *seedsFlag != "" {
@@ -50,6 +53,8 @@ func TestSwarmWithMoreSeedsLong(t *testing.T) {
 	}
 }
 
+// TestSwarmWithDelays checks that the promise of TestSlowExchangeKeepsItsPromise holds under drawn
+// manifests and faults.
 func TestSwarmWithDelays(t *testing.T) {
 	from, to := seedRange(t, shortSlowSwarm)
 	runSwarm(t, drawSlowTrial, from, to)

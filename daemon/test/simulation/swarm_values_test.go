@@ -174,6 +174,8 @@ func drawablePaths() map[string]bool {
 	return paths
 }
 
+// TestSwarmValuesCoverTheSchema checks that each field of the manifest is drawn, or has a reason
+// not to be.
 func TestSwarmValuesCoverTheSchema(t *testing.T) {
 	var root schemaNode
 	check(json.Unmarshal(crd.TauDaemonSchema, &root))

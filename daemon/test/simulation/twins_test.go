@@ -401,6 +401,7 @@ func compareTwins(t *testing.T, d day) (_ *twin, identical bool) {
 	return w, identical
 }
 
+// TestTwins checks that another program, or another market's agent, causes no order and no pause.
 func TestTwins(t *testing.T) {
 	from, to := seedRange(t, shortTwins)
 	if *seedsFlag == "" { // A day takes several seconds, so make test-long has the second one.

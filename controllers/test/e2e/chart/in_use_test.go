@@ -108,6 +108,7 @@ func (f *floor) as(name string) client.Client {
 	return c
 }
 
+// TestInUsePolicy checks that Kubernetes refuses to delete what an agent with a position needs.
 func TestInUsePolicy(t *testing.T) {
 	kubectl(t, "apply", "--server-side", "-k", "config/admission")
 	for name, run := range map[string]func(*floor){

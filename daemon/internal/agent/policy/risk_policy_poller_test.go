@@ -15,6 +15,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/agent/policy"
 )
 
+// TestPollerBacksOffWithJitterOnlyWhileReadsFail checks that the policy is read again within 10 s
+// of a failed read.
 func TestPollerBacksOffWithJitterOnlyWhileReadsFail(t *testing.T) {
 	const s = time.Second
 	// After a read that has timed out, the next one gets 10 s.

@@ -384,8 +384,9 @@ func TestExchangeMayAskForANewConnection(t *testing.T) {
 	}
 }
 
-// TestStreamMessagesThatOthersRecorded has the situations of ten public bug reports. docs/internals/guarantee-tests.md
-// lists them.
+// TestStreamMessagesThatOthersRecorded tries ten public reports of stalled sockets, crossed books
+// and huge snapshots, such as ccxt's issues 8106 and 23597, with our own inputs. The parsers were
+// not written from these reports.
 func TestStreamMessagesThatOthersRecorded(t *testing.T) {
 	const update = `{"type":"l2update","product_id":"ETH-USD","changes":[%s],"time":"%s"}`
 	change := func(f *feed, changes string) {

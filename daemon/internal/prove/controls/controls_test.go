@@ -26,6 +26,7 @@ func requireNoBreach(t *testing.T, depth int) {
 	}
 }
 
+// TestEveryControlHolds checks that each limit and gate blocks the buy that it must.
 func TestEveryControlHolds(t *testing.T) { requireNoBreach(t, 2) }
 
 func TestManyCausesTogetherLong(t *testing.T) {

@@ -226,6 +226,7 @@ var impossible = map[venuetest.Fault]string{
 	venuetest.SharedKey:      "requests have no nonce",
 }
 
+// TestConformance checks that the venue survives lost responses, and crashes around an order.
 func TestConformance(t *testing.T) {
 	venuetest.Run(t, func(t *testing.T) *venuetest.Venue { return newMarket(t).agent() }, impossible)
 }

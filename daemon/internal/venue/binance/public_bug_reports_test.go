@@ -7,8 +7,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// TestPublicBugReports tries what the users of other clients have met. docs/internals/guarantee-tests.md
-// cites the reports.
+// TestPublicBugReports tries what the users of other clients have reported, with our own inputs:
+// freqtrade's issues 606, 1084, 4470 and 10144, ccxt's 1786, 15872 and 22859, gekko's 2518, and
+// python-binance's 166 and 212. Most of them informed the venue's design, so they are no
+// independent check.
 func TestPublicBugReports(t *testing.T) {
 	for name, run := range map[string]func(*market){
 		"sell below the percent filter": func(m *market) {

@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
+// TestConformance checks that the venue survives lost responses, and crashes around an order.
 func TestConformance(t *testing.T) {
 	venuetest.Run(t, func(t *testing.T) *venuetest.Venue {
 		d := newTrader(t, nil)

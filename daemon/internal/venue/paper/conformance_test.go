@@ -20,6 +20,7 @@ const (
 	noRules   = "the simulator's market has no rules that change"
 )
 
+// TestConformance checks that the venue survives lost responses, and crashes around an order.
 func TestConformance(t *testing.T) {
 	venuetest.Run(t, func(t *testing.T) *venuetest.Venue {
 		a := agenttest.New(t)

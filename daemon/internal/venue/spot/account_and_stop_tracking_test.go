@@ -10,6 +10,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/venue/spot"
 )
 
+// TestCancelKeepsAStopUnlessItsSuccessorIsValid checks that the stop is cancelled only after the
+// exchange has validated a test order.
 func TestCancelKeepsAStopUnlessItsSuccessorIsValid(t *testing.T) {
 	validation := func(kind spot.Kind) func(*exchange) { return func(x *exchange) { x.fail("Validate", kind) } }
 	for name, c := range map[string]struct {

@@ -115,6 +115,7 @@ const (
 	notCorrected = "not corrected: an old block cannot tell a wrong clock from a stalled node"
 )
 
+// TestConformance checks that the venue survives lost responses, and crashes around an order.
 func TestConformance(t *testing.T) {
 	venuetest.Run(t, func(t *testing.T) *venuetest.Venue {
 		a := newTrader(startUniswap(t))

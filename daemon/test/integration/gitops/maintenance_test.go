@@ -16,8 +16,9 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
-// TestMaintenanceAtTheExchangeFailsNoSync gives the operator the reports of an hour without the exchange,
-// and of five minutes after it. Argo CD and Flux judge each status.
+// TestMaintenanceAtTheExchangeFailsNoSync checks that an exchange's maintenance fails no sync, and
+// gets one warning Event. It gives the operator the reports of an hour without the exchange, and of
+// five minutes after it. Argo CD and Flux judge each status.
 func TestMaintenanceAtTheExchangeFailsNoSync(t *testing.T) {
 	flux := fluxsEvaluator(t, "TauDaemon")
 	script := argoCDsScript(t, "TauDaemon")
