@@ -2,7 +2,7 @@
 
 The home page is README.md. The navigation is docs/README.md: a part for each "##" heading, a group
 for each "###" heading, and a page for each list item that begins with a link. The pages in
-docs/internals have an index of their own. They are in neither the navigation nor the search, and only links lead there.
+docs/internals are left out of the search.
 
 A link may leave docs/. The repository has no public address, so the site gets a copy of the target
 below repository/: Markdown as a page, source code as a listing, and a folder as its README or a
@@ -72,12 +72,6 @@ def on_config(config):
         sections = [{group.partition("\n")[0]: listed_pages(group)} for group in groups]
         config.nav.append({title: listed_pages(ungrouped) + sections})
     config.nav.append({"All pages": MOVED["docs/README.md"]})
-
-    # MkDocs reports other unlisted pages itself, but not_in_nav exempts these.
-    internals = ROOT / "docs/internals/README.md"
-    for page in sorted(internals.parent.glob("*.md")):
-        if page != internals and f"]({page.name})" not in internals.read_text("utf-8"):
-            log.warning("docs/internals/README.md: expected a link to %s, found none", page.name)
 
 
 def on_files(files, config):

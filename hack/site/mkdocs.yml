@@ -4,7 +4,6 @@ docs_dir: ../../docs
 site_dir: ../../bin/site
 use_directory_urls: false # so a relative path in raw HTML means the same as in the repository
 hooks: [hooks.py]
-not_in_nav: /internals/ # CONTRIBUTING.md leads to these pages
 
 validation:
   omitted_files: warn

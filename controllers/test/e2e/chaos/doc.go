@@ -1,5 +1,5 @@
 // Command chaos breaks a real cluster of two nodes under agents that trade, and then reads what the
-// exchange received. `make chaos` starts the cluster and runs it; docs/internals/chaos.md explains
+// exchange received. `make chaos` starts the cluster and runs it; docs/internals/testing.md explains
 // the table.
 //
 // A round is one agent with an exchange account of its own and one thing that goes wrong. Rounds

@@ -150,7 +150,7 @@ func TestEveryFieldAndCodeHasACauseOrIsListed(t *testing.T) {
 }
 
 func TestDocsListTheGaps(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/internals/guarantee-tests.md")
+	page, err := os.ReadFile("../../../../docs/internals/testing.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,6 +159,6 @@ func TestDocsListTheGaps(t *testing.T) {
 		fmt.Fprintf(&table, "| %s | `%s` |\n", gap.Kind, strings.Join(gap.Names, "`, `"))
 	}
 	if !strings.Contains(string(page), table.String()) {
-		t.Errorf("expected these rows in docs/internals/guarantee-tests.md:\n%s", table.String())
+		t.Errorf("expected these rows in docs/internals/testing.md:\n%s", table.String())
 	}
 }

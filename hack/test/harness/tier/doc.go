@@ -1,4 +1,4 @@
-// Package tier assigns tests to the tiers that CONTRIBUTING.md describes, and decides whether a
+// Package tier assigns tests to the tiers of docs/internals/testing.md, and decides whether a
 // test may skip on a machine that lacks something. It also tells Go's test cache about the files
 // that a test's other programs read.
 //
