@@ -1,6 +1,6 @@
 // Command chaos breaks a real cluster of two nodes under agents that trade, and then reads what the
-// exchange received. `make chaos` starts the cluster and runs it; docs/internals/testing.md explains
-// the table.
+// exchange received. `make chaos` starts the cluster and runs it; docs/internals/testing.md
+// explains the table.
 //
 // A round is one agent with an exchange account of its own and one thing that goes wrong. Rounds
 // that need the same fault of the whole cluster run concurrently, as a group. The rounds are

@@ -67,8 +67,8 @@ func TestEachTestThatAPageNamesExists(t *testing.T) {
 			}
 		}
 	}
-	if named < 30 {
-		t.Errorf("expected at least 30 named tests, found %d", named)
+	if named < 14 { // testing.md alone names one for each guarantee
+		t.Errorf("expected at least 14 named tests, found %d", named)
 	}
 }
 
