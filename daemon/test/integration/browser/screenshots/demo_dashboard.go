@@ -25,7 +25,8 @@ func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (e
 	if printed, err := exec.CommandContext(ctx, taud, "init", dir).CombinedOutput(); err != nil {
 		return fmt.Errorf("taud init: %w: %s", err, printed)
 	}
-	manifest, err := os.ReadFile("../../try/agent.yaml") // from the module's folder, as in make screenshots
+	// The path starts in the module's folder, where make screenshots runs this program.
+	manifest, err := os.ReadFile("../../../hack/try/agent.yaml")
 	if err != nil {
 		return err
 	}
