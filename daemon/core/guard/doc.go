@@ -1,6 +1,7 @@
 // Package guard computes the five guards of a tick: freshness, profit, failure echo, cooldown and
 // risk. Each is a pure function of facts and limits that returns a value, a bit and, if it can fail
-// in several ways, a reason code. The guards are independent of each other.
+// in several ways, a reason code. The guards are independent of each other. [Skew] and [Move] are
+// two more checks, of the clock and of a jump in the price.
 //
 // Prices are fresh if there is a quorum: enough fresh sources whose prices are within a tolerance
 // of their median. That keeps one faulty source among several from setting the price. Each source
@@ -16,5 +17,5 @@
 // reads no clock: times are passed as arguments.
 //
 // Begin reading at [Freshness], which finds a price stale, and at [Risk], which finds a risk limit
-// breached.
+// breached. [Stop] decides when a stop-loss, a trailing stop or a take-profit is hit.
 package guard

@@ -7,5 +7,5 @@
 // unless the file names one, and it cannot tell whether a plausible price is true.
 // docs/strategies/data.md has the rules.
 //
-// Start reading at [Candle] and [ReadFiles].
+// Start reading at [Candle] and [ReadFiles]. Package datetime has the spellings of dates.
 package candle

@@ -57,7 +57,9 @@
 //
 // # Limitations
 //
-// The exchange accepts deadlines of 2 to 60 s, and an order that expires sooner is not sent.
+// The exchange accepts deadlines of 2 to 60 s. To leave a margin, an order that expires within
+// 3.5 s is not sent.
+//
 // Balances are cached for 4 s unless an order was sent since. While a stop order rests, they and
 // its status are cached for 8 s, but an urgent query and a cancel read the status. Near the rate
 // limit, balances are cached for up to 30 s.

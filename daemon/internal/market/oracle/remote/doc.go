@@ -5,7 +5,8 @@
 // with these rules:
 //
 //   - Transient failures, such as a broken connection or a server error, are retried within the
-//     same tick, with exponential backoff and jitter. Retries stop at the tick's deadline.
+//     same tick, with exponential backoff and jitter. Retries stop after [MaxTries] attempts, or
+//     at the tick's deadline.
 //   - A server may request a delay, with Retry-After or in a way that package ratelimit knows. The
 //     source then waits that long, but at most [LongestWait].
 //
