@@ -1,5 +1,5 @@
 # Optional: going live, and changing or releasing a Live agent, needs "update taudaemons/live" permission. That subresource
-# does not exist. RBAC compares names only, so a Role can grant it. Any editor can still stop an agent. See docs/reference/security.md.
+# does not exist. RBAC compares names only, so a Role can grant it. Any editor can still stop an agent. See docs/trust/security.md.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: taudaemon-live}

@@ -33,7 +33,7 @@ EXTERNAL = re.compile(
 
 BUTTONS = """<p>
 <a class="md-button md-button--primary" href="#install-the-operator">Install</a>
-<a class="md-button" href="trust/risks.html">What can go wrong</a>
+<a class="md-button" href="trust/limitations.html">What can go wrong</a>
 </p>"""
 
 # Code is matched too, so that what looks like a link in it is skipped.
