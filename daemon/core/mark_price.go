@@ -18,7 +18,7 @@ import (
 // slippage. So a brief drop on the venue alone does not sell the position at its bottom. The floor
 // is never more than crashFloorBps below the market, or below the last mark if the market is
 // unknown. A bid below the floor is ignored, unless it wins a tie: see price_disagreement.go. The market price
-// needs no more than two sources, whatever a buy needs: see guard.Majority.
+// needs no more than two sources, whatever a buy needs: see guard.Consensus.ExitPrice.
 //
 // If the market price or the bid is unknown, the other one replaces it. A liquidity pool's bid
 // counts only while the market is unknown, because an attacker can move it. It can still raise a
@@ -36,24 +36,25 @@ type prices struct{ market, bid, last, floor fixed.Value }
 // flatten or the RiskPolicy orders. Its floor ignores the stop price, so the sell does not wait for
 // a low bid to recover.
 func (s *State) prices(p *Params, r Reading, commanded bool) prices {
-	v := s.quotedPrices(p, r)
+	v := s.quotedPrices(p, r, r.Consensus(p).ExitPrice())
 	v.floor = s.floor(p, v, commanded)
 	return v
 }
 
-// quotedPrices returns the prices of a reading, without the floor.
-func (s *State) quotedPrices(p *Params, r Reading) prices {
-	v := s.reportedPrices(p, r)
-	if s.bidWinsTie(p, r) {
+// quotedPrices returns the prices of a reading, without the floor. market is the reading's
+// guard.Consensus.ExitPrice.
+func (s *State) quotedPrices(p *Params, r Reading, market fixed.Value) prices {
+	v := s.reportedPrices(p, r, market)
+	if s.bidWinsTie(p, r, market) {
 		v.market = v.bid
 	}
 	return v
 }
 
 // reportedPrices is quotedPrices before a tie is broken.
-func (s *State) reportedPrices(p *Params, r Reading) prices {
+func (s *State) reportedPrices(p *Params, r Reading, market fixed.Value) prices {
 	v := prices{
-		market: guard.Majority(p.Freshness, r.Quotes, r.MS),
+		market: market,
 		bid:    r.Bid,
 		last:   min(cmp.Or(r.LastMark, s.LastPrice), s.LastPrice),
 	}
@@ -118,7 +119,7 @@ func (s *State) StopPrice(p *Params) fixed.Value {
 // observation has a mark.
 func (f *Facts) markPosition(p *Params, s *State, o *Observation) bool {
 	r := o.Reading()
-	v := s.quotedPrices(p, r)
+	v := s.quotedPrices(p, r, f.agreed.ExitPrice())
 	if f.overruled {
 		v.market = v.bid
 	}
@@ -131,7 +132,7 @@ func (f *Facts) markPosition(p *Params, s *State, o *Observation) bool {
 			Code: BidBelowFloor,
 			Args: Args{Price: v.bid, Reference: cmp.Or(v.market, v.last), Limit: v.floor},
 		})
-		if s.Tied(p, r) {
+		if s.Tied(p, r, f.agreed.ExitPrice()) {
 			f.Price = min(f.Price, s.LastPrice)
 		}
 	}

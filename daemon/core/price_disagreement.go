@@ -1,5 +1,7 @@
 package core
 
+import "github.com/taudaemon/taudaemon/daemon/fixed"
+
 // This file holds the complete rule for price sources that contradict the venue's own bid, without
 // outnumbering it. The venue counts as one witness, whether or not it is a source.
 //
@@ -23,12 +25,13 @@ package core
 // TieLimitMS is how long a tie must last until the venue's bid is the market, in milliseconds.
 const TieLimitMS = 60_000
 
-// Tied reports whether a reading is a tie, however long that has lasted.
-func (s *State) Tied(p *Params, r Reading) bool {
+// Tied reports whether a reading is a tie, however long that has lasted. market is the reading's
+// guard.Consensus.ExitPrice.
+func (s *State) Tied(p *Params, r Reading, market fixed.Value) bool {
 	if p.Pool || r.Bid == 0 || s.Position.Qty == 0 {
 		return false
 	}
-	v := s.reportedPrices(p, r)
+	v := s.reportedPrices(p, r, market)
 	v.floor = s.floor(p, v, false)
 	if !v.bidIgnored() {
 		return false
@@ -49,7 +52,9 @@ func (s *State) Tied(p *Params, r Reading) bool {
 }
 
 // bidWinsTie reports whether a reading is a tie that has lasted long enough.
-func (s *State) bidWinsTie(p *Params, r Reading) bool { return r.TieMS >= TieLimitMS && s.Tied(p, r) }
+func (s *State) bidWinsTie(p *Params, r Reading, market fixed.Value) bool {
+	return r.TieMS >= TieLimitMS && s.Tied(p, r, market)
+}
 
 // fallsAlone reports whether the only fresh source shows a fall through the stop price that the
 // venue's bid does not show. A source within the tolerance of the bid is merely the first to see a
@@ -63,10 +68,10 @@ func (s *State) fallsAlone(p *Params, r Reading) bool {
 		return false
 	}
 	stop := s.StopPrice(p)
-	return fresh[0] <= stop && stop < r.Bid && fresh[0] < below(r.Bid, p.Freshness.ForExits().ToleranceBps)
+	return fresh[0] <= stop && stop < r.Bid && fresh[0] < below(r.Bid, p.Freshness.ExitToleranceBps())
 }
 
 // venueOverrules reports whether the venue's bid values the position in place of the sources.
-func (s *State) venueOverrules(p *Params, r Reading) bool {
-	return s.bidWinsTie(p, r) || s.fallsAlone(p, r)
+func (s *State) venueOverrules(p *Params, r Reading, market fixed.Value) bool {
+	return s.bidWinsTie(p, r, market) || s.fallsAlone(p, r)
 }

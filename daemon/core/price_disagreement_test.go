@@ -83,7 +83,7 @@ func TestTieCountsTheVenueOnce(t *testing.T) {
 		w.params.VenueIsSource = c.venueIsSource
 		w.params.Pool = c.pool
 		o := w.observeSources(1, c.sources, c.bid)
-		if got := w.state.Tied(&w.params, o.Reading()); got != c.want {
+		if got := w.state.Tied(&w.params, o.Reading(), o.Reading().Consensus(&w.params).ExitPrice()); got != c.want {
 			t.Errorf("%s: expected a tie: %t, found %t", c.name, c.want, got)
 		}
 	}

@@ -38,9 +38,9 @@ var sourceRemedies = map[string]string{
 // belongs to other sources, it finds only the failed requests.
 func (u Units) SourceFaults(l *guard.FreshnessLimits, quotes []guard.Quote, nowMS int64) (all SourceFaults) {
 	judged := l != nil && len(l.MaxAgeMS) == len(quotes)
-	var fresh guard.FreshnessResult
+	var agreed guard.Consensus
 	if judged {
-		fresh, _ = guard.Freshness(*l, quotes, nowMS) // An overflow keeps the median.
+		agreed = guard.NewConsensus(l, quotes, nowMS)
 	}
 	for i := range quotes {
 		switch q := &quotes[i]; {
@@ -50,9 +50,9 @@ func (u Units) SourceFaults(l *guard.FreshnessLimits, quotes []guard.Quote, nowM
 		case !judged:
 		case l.WhyStale(i, q, nowMS) != "":
 			all = append(all, SourceFault{Name: q.Source, Failure: staleSource(l, i, q, nowMS)})
-		case !guard.Move(l.ToleranceBps, fresh.Median, q.Price).OK:
+		case !guard.Move(l.ToleranceBps, agreed.Median(), q.Price).OK:
 			limit := "oracle.toleranceBps allows only " + Percent(l.ToleranceBps) + " from the median of " +
-				u.price(fresh.Median)
+				u.price(agreed.Median())
 			all = append(all, SourceFault{Name: q.Source, Price: u.price(q.Price), Limit: limit})
 		}
 	}

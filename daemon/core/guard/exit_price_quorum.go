@@ -18,12 +18,16 @@ const (
 	exitToleranceBps = 50
 )
 
-// ForExits returns the limits that apply to the exits of a position: a quorum of at most two, a
+// ExitToleranceBps returns the distance from the median at which a price still agrees for an exit,
+// in basis points.
+func (l *FreshnessLimits) ExitToleranceBps() int64 { return max(l.ToleranceBps, exitToleranceBps) }
+
+// forExits returns the limits that apply to the exits of a position: a quorum of at most two, a
 // tolerance of at least 0.5 %, and no comparison of clocks.
-func (l *FreshnessLimits) ForExits() FreshnessLimits {
+func (l *FreshnessLimits) forExits() FreshnessLimits {
 	return FreshnessLimits{
 		MinQuorum:    min(l.MinQuorum, exitQuorum),
-		ToleranceBps: max(l.ToleranceBps, exitToleranceBps),
+		ToleranceBps: l.ExitToleranceBps(),
 		MaxAgeMS:     l.MaxAgeMS,
 	}
 }
@@ -31,7 +35,7 @@ func (l *FreshnessLimits) ForExits() FreshnessLimits {
 // ExitPrices returns the prices that are fresh enough for an exit at the Unix time nowMS, in
 // ascending order.
 func (l *FreshnessLimits) ExitPrices(quotes []Quote, nowMS int64) []fixed.Value {
-	limits := l.ForExits()
+	limits := l.forExits()
 	var prices []fixed.Value
 	for i := range quotes {
 		if limits.WhyStale(i, &quotes[i], nowMS) == "" {
@@ -42,19 +46,25 @@ func (l *FreshnessLimits) ExitPrices(quotes []Quote, nowMS int64) []fixed.Value 
 	return prices
 }
 
-// Majority returns the market price for an exit. That is the median of the fresh sources if enough
-// of them agree: see ForExits. Otherwise it is the lowest price that more than half of them quote at
-// or below. It is zero unless two sources are fresh, or one if MinQuorum is 1.
-//
-// So the result is far from every true price only if at least half of the fresh sources are false.
-func Majority(l FreshnessLimits, quotes []Quote, nowMS int64) fixed.Value {
-	limits := l.ForExits()
-	r, _ := Freshness(limits, quotes, nowMS) // An overflow counts as no quorum.
+// exitAgreement is what the sources agree on within the limits for an exit. price is
+// Consensus.ExitPrice, and the other fields are as in FreshnessResult.
+type exitAgreement struct {
+	ok            bool
+	fresh, quorum int
+	median, price fixed.Value
+}
+
+// exitAgreement applies the limits for an exit to the quotes.
+func (l *FreshnessLimits) exitAgreement(quotes []Quote, nowMS int64) exitAgreement {
+	limits := l.forExits()
+	var r FreshnessResult
+	r.evaluate(&limits, quotes, nowMS)
+	a := exitAgreement{ok: r.OK, fresh: r.Fresh, quorum: r.Quorum, median: r.Median}
 	switch {
 	case r.OK:
-		return r.Median
-	case r.Fresh < max(limits.MinQuorum, 1):
-		return 0
+		a.price = r.Median
+	case r.Fresh >= max(limits.MinQuorum, 1):
+		a.price = l.ExitPrices(quotes, nowMS)[r.Fresh/2]
 	}
-	return l.ExitPrices(quotes, nowMS)[r.Fresh/2]
+	return a
 }

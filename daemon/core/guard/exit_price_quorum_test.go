@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-func TestMajorityNeedsAtMostTwoSources(t *testing.T) {
+func TestExitPriceNeedsAtMostTwoSources(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		quorum int
@@ -34,26 +34,26 @@ func TestMajorityNeedsAtMostTwoSources(t *testing.T) {
 		for _, price := range c.prices {
 			quotes = append(quotes, guard.Quote{Price: val(price), Published: now})
 		}
-		if got := guard.Majority(limits, quotes, now); got != val(c.want) {
+		if got := guard.NewConsensus(&limits, quotes, now).ExitPrice(); got != val(c.want) {
 			t.Errorf("%s: expected %s, found %s", c.name, c.want, got)
 		}
 	}
 }
 
-func TestMajorityIgnoresTheComparisonOfClocks(t *testing.T) {
+func TestExitPriceIgnoresTheComparisonOfClocks(t *testing.T) {
 	limits := guard.FreshnessLimits{MinQuorum: 2, MaxAgeMS: []int64{1000, 1000}, MaxSkewMS: 5000}
 	skewed := guard.Quote{Price: val("100"), Published: now, Asked: now, Received: now, Server: now + 8000}
 	quotes := []guard.Quote{skewed, skewed}
-	if forBuys, _ := guard.Freshness(limits, quotes, now); forBuys.OK {
+	if forBuys := guard.NewConsensus(&limits, quotes, now).Freshness(); forBuys.OK {
 		t.Fatalf("expected no quorum for a buy, found %+v", forBuys)
 	}
-	if got := guard.Majority(limits, quotes, now); got != val("100") {
+	if got := guard.NewConsensus(&limits, quotes, now).ExitPrice(); got != val("100") {
 		t.Errorf("expected 100, found %s", got)
 	}
 }
 
-// TestMajorityLiesAmongTheTruePrices draws false prices that are too high as well as too low.
-func TestMajorityLiesAmongTheTruePrices(t *testing.T) {
+// TestExitPriceLiesAmongTheTruePrices draws false prices that are too high as well as too low.
+func TestExitPriceLiesAmongTheTruePrices(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		honest := rapid.SliceOfN(rapid.Int64Range(9000, 11_000), 2, 5).Draw(t, "honest")
 		lies := rapid.SliceOfN(rapid.Int64Range(1, 20_000), 0, len(honest)-1).Draw(t, "lies")
@@ -66,7 +66,8 @@ func TestMajorityLiesAmongTheTruePrices(t *testing.T) {
 		for _, price := range slices.Concat(honest, lies) {
 			quotes = append(quotes, guard.Quote{Price: fixed.Value(price), Published: now})
 		}
-		if got := int64(guard.Majority(limits, quotes, now)); got < slices.Min(honest) || got > slices.Max(honest) {
+		got := int64(guard.NewConsensus(&limits, quotes, now).ExitPrice())
+		if got < slices.Min(honest) || got > slices.Max(honest) {
 			t.Fatalf("expected a price within %v, found %d", honest, got)
 		}
 	})

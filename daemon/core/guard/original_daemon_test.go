@@ -55,8 +55,8 @@ func TestFreshnessWithTheMissionsNumbers(t *testing.T) {
 			guard.FreshnessResult{Median: val("100"), Fresh: 2, Quorum: 2, Reason: reason.QuorumTooSmall}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got, err := guard.Freshness(missionFreshness, c.quotes, now); err != nil || got != c.want {
-				t.Fatalf("expected %+v\nfound    %+v, %v", c.want, got, err)
+			if got := guard.NewConsensus(&missionFreshness, c.quotes, now).Freshness(); got != c.want {
+				t.Fatalf("expected %+v\nfound    %+v", c.want, got)
 			}
 		})
 	}

@@ -96,7 +96,7 @@ func (q *Quote) SpreadBps() int64 { return Move(0, q.Price, cmp.Or(q.Ask, q.Pric
 // Clock returns the timestamps for measuring clock skew against the source.
 func (q *Quote) Clock() Clock { return Clock{Server: q.Server, Asked: q.Asked, Received: q.Received} }
 
-// FreshnessLimits are the settings of Freshness.
+// FreshnessLimits are the settings of the freshness guard: see NewConsensus.
 type FreshnessLimits struct {
 	// MinQuorum is the number of sources that must agree, at least 1.
 	MinQuorum int `json:"min_quorum"`
@@ -113,7 +113,7 @@ type FreshnessLimits struct {
 // MaxSpreadBps returns the spread beyond which a book is too thin to show the market's price.
 func (l *FreshnessLimits) MaxSpreadBps() int64 { return max(500, l.ToleranceBps) }
 
-// FreshnessResult is the result of Freshness.
+// FreshnessResult is the result of the freshness guard: see Consensus.Freshness.
 type FreshnessResult struct {
 	// OK reports whether Quorum is at least MinQuorum.
 	OK bool `json:"ok"`
@@ -131,12 +131,9 @@ type FreshnessResult struct {
 	Reason reason.Code `json:"why,omitempty"`
 }
 
-// Freshness evaluates the quotes at nowMS, in Unix milliseconds. The quotes are in the order of the
-// configured sources. Prices are fresh if MinQuorum fresh sources are near their median.
-//
-// The only error is [fixed.ErrOverflow] while computing the tolerance.
-func Freshness(l FreshnessLimits, quotes []Quote, nowMS int64) (FreshnessResult, error) {
-	var r FreshnessResult
+// evaluate fills in r, which must be zero, for the quotes at the Unix time nowMS. Prices are fresh if
+// MinQuorum fresh sources are near their median. It works in place, because copies slow down backtests.
+func (r *FreshnessResult) evaluate(l *FreshnessLimits, quotes []Quote, nowMS int64) {
 	prices := make([]fixed.Value, 0, len(quotes))
 	hasAsks := false
 	for i := range quotes {
@@ -150,13 +147,16 @@ func Freshness(l FreshnessLimits, quotes []Quote, nowMS int64) (FreshnessResult,
 	r.Fresh = len(prices)
 	if r.Fresh == 0 {
 		r.Reason = reason.NoFreshSource
-		return r, nil
+		return
 	}
-	slices.Sort(prices)
+	if !slices.IsSorted(prices) { // A backtest's sources have one price, and the check is cheaper than the sort.
+		slices.Sort(prices)
+	}
 	r.Median = median(prices)
 	width, err := r.Median.MulBps(l.ToleranceBps, fixed.Floor)
 	if err != nil {
-		return FreshnessResult{Fresh: r.Fresh, Median: r.Median, Reason: reason.Overflow}, err
+		*r = FreshnessResult{Fresh: r.Fresh, Median: r.Median, Reason: reason.Overflow}
+		return
 	}
 	for _, p := range prices {
 		// Both prices are above zero, so the subtraction can't overflow.
@@ -171,7 +171,6 @@ func Freshness(l FreshnessLimits, quotes []Quote, nowMS int64) (FreshnessResult,
 	if !r.OK {
 		r.Reason = reason.QuorumTooSmall
 	}
-	return r, nil
 }
 
 // medianAsk returns the median ask of the fresh sources, of which there must be one. With an even

@@ -2,7 +2,6 @@ package guard_test
 
 import (
 	"cmp"
-	"errors"
 	"math/big"
 	"slices"
 	"testing"
@@ -96,10 +95,7 @@ func TestFreshness(t *testing.T) {
 			guard.FreshnessResult{OK: true, Median: val("100"), Fresh: 2, Quorum: 2, Volume: val("7")}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got, err := guard.Freshness(limits, c.quotes, now)
-			if err != nil {
-				t.Fatal(err)
-			}
+			got := guard.NewConsensus(&limits, c.quotes, now).Freshness()
 			if got != c.want {
 				t.Fatalf("expected %+v\nfound    %+v", c.want, got)
 			}
@@ -132,15 +128,14 @@ func TestSourceWhoseClockIsWrongIsNotFresh(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			quotes := append(agree("100", "100"), withClock(c.server))
-			got, err := guard.Freshness(limits, quotes, now)
+			got := guard.NewConsensus(&limits, quotes, now).Freshness()
 			want := guard.FreshnessResult{OK: true, Median: val("100"), Fresh: c.wantFresh, Quorum: c.wantFresh}
-			if err != nil ||
-				got != want {
-				t.Fatalf("expected %+v, found %+v, %v", want, got, err)
+			if got != want {
+				t.Fatalf("expected %+v, found %+v", want, got)
 			}
 			open := limits
 			open.MaxSkewMS = 0
-			if got, _ := guard.Freshness(open, quotes, now); got.Fresh != 3 {
+			if got := guard.NewConsensus(&open, quotes, now).Freshness(); got.Fresh != 3 {
 				t.Fatalf("without a limit: expected all to be fresh, found %+v", got)
 			}
 		})
@@ -193,30 +188,18 @@ func TestWhyStaleReportsWhyASourceIsExcluded(t *testing.T) {
 		l := limits
 		l.MinQuorum = 1
 		l.MaxSkewMS = rapid.SampledFrom([]int64{0, 2000}).Draw(t, "skew")
-		r, err := guard.Freshness(l, []guard.Quote{q}, now)
-		if why := l.WhyStale(0, &q, now); err != nil || r.OK != (why == "") {
-			t.Fatalf("%+v: expected a reason exactly if it is not fresh, found fresh=%t, %v and the reason %q",
-				q, r.OK, err, why)
+		r := guard.NewConsensus(&l, []guard.Quote{q}, now).Freshness()
+		if why := l.WhyStale(0, &q, now); r.OK != (why == "") {
+			t.Fatalf("%+v: expected a reason exactly if it is not fresh, found fresh=%t and the reason %q",
+				q, r.OK, why)
 		}
 	})
-}
-
-func TestFreshnessOverflowIsAnErrorAndNotFresh(t *testing.T) {
-	// Twice Max does not fit in a Value.
-	l := guard.FreshnessLimits{MinQuorum: 1, ToleranceBps: 20_000, MaxAgeMS: []int64{1000}}
-	got, err := guard.Freshness(l, []guard.Quote{{Price: fixed.Max, Published: now}}, now)
-	if !errors.Is(err, fixed.ErrOverflow) || got.OK || got.Quorum != 0 || got.Reason != reason.Overflow {
-		t.Fatalf("expected an overflow that is not OK, found %+v, %v", got, err)
-	}
 }
 
 func TestFreshnessLeavesTheQuotesAsTheyAre(t *testing.T) {
 	quotes := agree("102", "100", "101")
 	before := slices.Clone(quotes)
-	if _, err := guard.Freshness(guard.FreshnessLimits{MinQuorum: 1, MaxAgeMS: []int64{1, 1, 1}}, quotes,
-		now); err != nil {
-		t.Fatal(err)
-	}
+	guard.NewConsensus(&guard.FreshnessLimits{MinQuorum: 1, MaxAgeMS: []int64{1, 1, 1}}, quotes, now)
 	if !slices.Equal(quotes, before) {
 		t.Fatalf("expected %v, found %v", before, quotes)
 	}
@@ -239,10 +222,7 @@ func TestMedianAndQuorumAreExact(t *testing.T) {
 		for i, p := range prices {
 			quotes[i] = guard.Quote{Price: fixed.Value(p), Published: now}
 		}
-		got, err := guard.Freshness(l, quotes, now)
-		if err != nil {
-			t.Fatal(err)
-		}
+		got := guard.NewConsensus(&l, quotes, now).Freshness()
 
 		slices.SortFunc(prices, cmp.Compare)
 		lo := prices[(len(prices)-1)/2]

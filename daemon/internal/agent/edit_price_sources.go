@@ -127,6 +127,5 @@ func hasQuorum(ctx context.Context, c *config.Config, clock loop.Clock) bool {
 	defer cancel()
 	ms := clock.Wall().UnixMilli()
 	quotes := oracle.Gather(ctx, oracle.WithoutStreams(sources), 0, ms)
-	fresh, _ := guard.Freshness(c.Params.Freshness, quotes, ms) // An overflow is no quorum.
-	return fresh.OK
+	return guard.NewConsensus(&c.Params.Freshness, quotes, ms).HasBuyQuorum()
 }

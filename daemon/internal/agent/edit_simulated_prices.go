@@ -10,8 +10,8 @@ import (
 // ledger does not record that step, so it is found as the one that gives exactly the last price.
 func (s *settings) keepEarlierStep(state *core.State) {
 	earlier := oracle.FitStep(s.sources, state.Tick, func(quotes []guard.Quote) bool {
-		fresh, _ := guard.Freshness(s.config.Params.Freshness, quotes, quotes[0].Received) // An overflow is no quorum.
-		return fresh.OK && fresh.Median == state.LastPrice
+		agreed := guard.NewConsensus(&s.config.Params.Freshness, quotes, quotes[0].Received)
+		return agreed.HasBuyQuorum() && agreed.Median() == state.LastPrice
 	})
 	if earlier != nil {
 		s.sources = earlier

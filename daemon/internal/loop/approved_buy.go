@@ -3,9 +3,6 @@ package loop
 import (
 	"context"
 	"time"
-
-	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
 // This file holds the rule for an approved buy whose price has left the approved band. The request usually
@@ -33,11 +30,11 @@ func (l *Loop) checkApproved(running context.Context) error {
 	defer cancel()
 	r := l.prices.newReading()
 	r.Quotes = l.Check(ctx, r.MS)
-	fresh, _ := guard.Freshness(l.boot.Params.Freshness, r.Quotes, r.MS) // An overflow is no quorum.
-	l.prices.noteReading(r.Quotes, r.MS, fresh.OK, fresh.OK)
+	agreed := r.Consensus(&l.boot.Params)
+	l.prices.noteQuotes(r, agreed)
 	l.heartbeat()
-	facts := core.Facts{Fresh: fresh, Price: fresh.Median}
-	if !fresh.OK || !l.state.ApprovalAllows(&l.boot.Params, l.Clock.Wall().UnixMilli(), facts.Ask()) {
+	if !agreed.HasBuyQuorum() ||
+		!l.state.ApprovalAllows(&l.boot.Params, l.Clock.Wall().UnixMilli(), agreed.BuyPrice()) {
 		return nil
 	}
 	l.prepareGates(running)

@@ -75,9 +75,10 @@ func TestOneBadBookChangesNothing(t *testing.T) {
 	for _, c := range []struct{ bid, ask, spread fixed.Value }{
 		{1200, 900, 2}, {10, 1002, 2}, {1000, 9000, 2}, {1000, 1040, 7},
 	} {
-		r, err := guard.Freshness(limits, []guard.Quote{{Price: 1000, Ask: 1002}, {Price: c.bid, Ask: c.ask}}, 0)
-		if err != nil || !r.OK || r.Median != 1000 || r.Spread != c.spread {
-			t.Errorf("%d/%d: want a bid of 1000 and a spread of %d units, got %+v, %v", c.bid, c.ask, c.spread, r, err)
+		quotes := []guard.Quote{{Price: 1000, Ask: 1002}, {Price: c.bid, Ask: c.ask}}
+		r := guard.NewConsensus(&limits, quotes, 0).Freshness()
+		if !r.OK || r.Median != 1000 || r.Spread != c.spread {
+			t.Errorf("%d/%d: want a bid of 1000 and a spread of %d units, got %+v", c.bid, c.ask, c.spread, r)
 		}
 	}
 }

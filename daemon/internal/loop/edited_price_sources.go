@@ -61,7 +61,7 @@ func (p *prices) vet(r core.Reading) {
 	if p.edited.Settled() {
 		return
 	}
-	r.Bid = cmp.Or(r.Bid, p.quotedBid(r))
+	r.Bid = cmp.Or(r.Bid, p.quotedBid(r, r.Consensus(p.params)))
 	if p.params.Pool && !p.state.Holds() { // A pool has no bid then, and there is nothing to protect.
 		p.edited = watch.EditedSources{}
 	}

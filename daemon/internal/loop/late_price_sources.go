@@ -35,6 +35,8 @@ type lateSources struct {
 	// fresh has the prices so far that count for an exit, in ascending order. bid is the venue's, or 0.
 	fresh []fixed.Value
 	bid   fixed.Value
+	// agreed is what the quotes so far agree on.
+	agreed guard.Consensus
 	// found is what the reading would show if it ended now.
 	found core.Finding
 }
@@ -43,13 +45,15 @@ func newLateSources(p *prices, progress oracle.Progress, atTick bool) *lateSourc
 	r := p.newReading()
 	r.MS = progress.MS
 	r.Quotes = progress.Quotes
-	r.Bid = cmp.Or(fixed.Value(p.venueBid.Load()), p.quotedBid(r))
+	agreed := r.Consensus(p.params)
+	r.Bid = cmp.Or(fixed.Value(p.venueBid.Load()), p.quotedBid(r, agreed))
 	return &lateSources{
 		prices:   p,
 		Progress: progress,
 		atTick:   atTick,
 		fresh:    p.params.Freshness.ExitPrices(r.Quotes, r.MS),
 		bid:      r.Bid,
+		agreed:   agreed,
 		found:    core.CheckReading(p.params, p.state, r),
 	}
 }
@@ -123,15 +127,8 @@ func (s *lateSources) expectsASource() bool {
 // mostAgree reports whether more than half of all sources agree, and the agent needs no further one.
 func (s *lateSources) mostAgree() bool {
 	lacksBid := s.anyLate(func(l oracle.LateSource) bool { return l.Name == s.Config.Oracle.VenueSource })
-	forBuys, _ := guard.Freshness(s.params.Freshness, s.Quotes, s.MS) // An overflow is no quorum.
-	forExits := s.exitQuorum()
-	enough := forBuys.OK || s.state.Holds() && !s.params.IsOutage(false, forExits.OK)
-	return enough && 2*forExits.Quorum > len(s.Quotes) && !lacksBid
-}
-
-func (s *lateSources) exitQuorum() guard.FreshnessResult {
-	r, _ := guard.Freshness(s.params.Freshness.ForExits(), s.Quotes, s.MS) // An overflow is no quorum.
-	return r
+	enough := s.agreed.HasBuyQuorum() || s.state.Holds() && !s.params.IsOutage(false, s.agreed.HasExitQuorum())
+	return enough && s.agreed.MostAgree() && !lacksBid
 }
 
 // deservesItsVote reports whether rule 2 still waits for a source.
@@ -148,7 +145,7 @@ func (s *lateSources) deservesItsVote(l oracle.LateSource) bool {
 // hasPrice reports whether the reading could value the position as it is.
 func (s *lateSources) hasPrice() bool {
 	// A simulated venue has no bid while two sources contradict each other.
-	if !s.executor.HasBid() && len(s.fresh) == 2 && !s.exitQuorum().OK {
+	if !s.executor.HasBid() && s.agreed.TwoDisagree() {
 		return false
 	}
 	return s.found.Mark > 0 || s.state.Position.Qty == 0 // An open buy needs its status, and no price.
@@ -195,7 +192,7 @@ func (s *lateSources) outageWouldSell() bool {
 func (s *lateSources) strategyNeedsSource() bool {
 	samplesPrices := s.Strategy != nil && s.Inbox == nil && s.Candles == nil
 	checkIsDue := s.checksStops() && s.Elapsed >= s.Config.Tick.StopCheck
-	return samplesPrices && !s.exitQuorum().OK && s.anyMayRespond() && !checkIsDue
+	return samplesPrices && !s.agreed.HasExitQuorum() && s.anyMayRespond() && !checkIsDue
 }
 
 // exitRequested reports whether a command, the trading hours or a pushed flat will sell at the next tick.

@@ -52,7 +52,7 @@ func (p *prices) checksStops() bool { return p.Check != nil && p.Config.Tick.Sto
 // with the next tick.
 func (p *prices) read(ctx context.Context) (core.Reading, core.Finding) {
 	r, found := p.readUntilUsable(ctx)
-	p.noteReading(r.Quotes, r.MS, found.Fresh.OK, found.Confirmed)
+	p.noteReading(r, found.Consensus, found.Fresh.OK, found.Confirmed)
 	for _, warning := range found.Warnings {
 		if warning.Code == core.BidBelowFloor {
 			p.warn(warning)
@@ -90,9 +90,9 @@ func (p *prices) refresh(ctx context.Context) {
 	r := p.newReading()
 	r.Quotes = p.Check(ctx, r.MS)
 	p.vet(r)
-	if fresh, _ := guard.Freshness(p.params.Freshness, r.Quotes, r.MS); fresh.OK { // an overflow is no quorum
-		p.noteReading(r.Quotes, r.MS, true, true)
-		p.watch.NoteMark(r, fresh.Median)
+	if agreed := r.Consensus(p.params); agreed.HasBuyQuorum() {
+		p.noteQuotes(r, agreed)
+		p.watch.NoteMark(r, agreed.Median())
 		p.heartbeat()
 	}
 }
@@ -108,20 +108,23 @@ func (p *prices) probe(ctx context.Context) {
 	}
 	ctx, cancel := p.Clock.WithTimeout(ctx, p.InputTime())
 	defer cancel()
-	quotes := p.Check(ctx, ms)
-	fresh, _ := guard.Freshness(p.params.Freshness, quotes, ms) // an overflow is no quorum
-	p.noteReading(quotes, ms, fresh.OK, fresh.OK)
+	r := core.Reading{MS: ms, Quotes: p.Check(ctx, ms)}
+	p.noteQuotes(r, r.Consensus(p.params))
 	p.Leadership.Progress()
 }
 
-// noteReading remembers the quotes that were requested at the Unix time ms. fresh and confirmed are as for
+// noteQuotes is noteReading for a reading that core has not checked.
+func (p *prices) noteQuotes(r core.Reading, agreed guard.Consensus) {
+	p.noteReading(r, agreed, agreed.HasBuyQuorum(), agreed.HasBuyQuorum())
+}
+
+// noteReading remembers a reading, whose consensus is agreed. fresh and confirmed are as for
 // core.Params.IsOutage.
-func (p *prices) noteReading(quotes []guard.Quote, ms int64, fresh, confirmed bool) {
+func (p *prices) noteReading(r core.Reading, agreed guard.Consensus, fresh, confirmed bool) {
 	if !confirmed && !p.state.Holds() { // Core looks for a confirmed price only for a position.
-		forExits, _ := guard.Freshness(p.params.Freshness.ForExits(), quotes, ms) // An overflow is no quorum.
-		confirmed = forExits.OK
+		confirmed = agreed.HasExitQuorum()
 	}
-	p.latest = SourceReading{MS: ms, Quotes: quotes, NoQuorum: !fresh, Outage: p.params.IsOutage(fresh, confirmed)}
+	p.latest = SourceReading{MS: r.MS, Quotes: r.Quotes, NoQuorum: !fresh, Outage: p.params.IsOutage(fresh, confirmed)}
 }
 
 // readWithin makes one reading, and reports whether that used up its time.
@@ -139,12 +142,15 @@ func (p *prices) readWithin(
 	})
 	r.Bid = bid()
 	p.vet(r)
-	r.Bid = cmp.Or(r.Bid, p.quotedBid(r))
+	agreed := r.Consensus(p.params)
+	r.Bid = cmp.Or(r.Bid, p.quotedBid(r, agreed))
 	timedOut = ctx.Err() != nil
-	p.dropClosedBid(context.WithoutCancel(ctx), &r)
+	if p.dropClosedBid(context.WithoutCancel(ctx), &r) {
+		agreed = r.Consensus(p.params)
+	}
 	p.tie.SetLongestDelay(watch.Time(p.longestTieDelay(p.executor.VenueLatency().Response)))
-	r.TieMS = p.tie.Note(begun, p.params, p.state, r)
-	p.simulate(r)
+	r.TieMS = p.tie.Note(begun, p.params, p.state, r, agreed.ExitPrice())
+	p.simulate(r, agreed)
 	found = core.CheckReading(p.params, p.state, r)
 	p.outage.Note(begun, p.params.IsOutage(found.Fresh.OK, found.Confirmed))
 	p.watch.NoteMark(r, found.Mark)
@@ -158,18 +164,18 @@ func (p *prices) newReading() core.Reading {
 }
 
 // assess computes a tick's facts, passes its prices to a simulated venue, and updates the timers of an outage
-// and of a tie. begun is the tick's start on Clock.Boot.
-func (p *prices) assess(obs *core.Observation, facts *core.Facts, begun time.Duration) {
+// and of a tie. agreed is the consensus of the tick's quotes, and begun is the tick's start on Clock.Boot.
+func (p *prices) assess(obs *core.Observation, agreed guard.Consensus, facts *core.Facts, begun time.Duration) {
 	obs.RecentHigh = p.watch.RecentHigh(obs.MS)
 	r := obs.Reading()
 	r.LastMark = p.watch.Mark().Price
-	obs.TieMS = p.tie.Note(watch.Time(begun), p.params, p.state, r)
+	obs.TieMS = p.tie.Note(watch.Time(begun), p.params, p.state, r, agreed.ExitPrice())
 	core.AssessInto(facts, p.params, p.state, obs)
-	p.noteReading(obs.Quotes, obs.MS, facts.Fresh.OK, facts.PriceConfirmed())
+	p.noteReading(r, agreed, facts.Fresh.OK, facts.PriceConfirmed())
 	if facts.Fresh.OK {
 		p.executor.SetPrice(facts.Fresh.Median, facts.Fresh.Spread)
 	} else {
-		p.simulate(obs.Reading())
+		p.simulate(r, agreed)
 	}
 	gap := obs.Account.Gap
 	p.executor.UpdateGap(&obs.Account)
@@ -209,9 +215,9 @@ func (p *prices) askBid(ctx context.Context) fixed.Value {
 // quotedBid returns the bid of the source that is the venue's ticker, or 0. The limits for sources do
 // not apply, because a direct request would get the same response. So a wrong clock, a slow response
 // or a wide spread may cost the source its vote, but never leaves the position without a bid.
-func (p *prices) quotedBid(r core.Reading) fixed.Value {
+func (p *prices) quotedBid(r core.Reading, agreed guard.Consensus) fixed.Value {
 	if !p.executor.HasBid() {
-		return p.simulatedBid(r)
+		return simulatedBid(r, agreed)
 	}
 	name := p.Config.Oracle.VenueSource
 	if name == "" {
@@ -228,25 +234,22 @@ func (p *prices) quotedBid(r core.Reading) fixed.Value {
 // simulatedBid returns the price of the only fresh source if that is too few for a market price, and otherwise
 // 0. A Live agent then follows its venue's bid, so a simulated venue must have one too. A streamed reading
 // has none, because the sources that it lacks may well work.
-func (p *prices) simulatedBid(r core.Reading) fixed.Value {
-	limits := p.params.Freshness.ForExits()
-	fresh, _ := guard.Freshness(limits, r.Quotes, r.MS) // An overflow keeps the median.
-	if fresh.Fresh != 1 || fresh.OK || r.Streamed {
+func simulatedBid(r core.Reading, agreed guard.Consensus) fixed.Value {
+	if r.Streamed {
 		return 0
 	}
-	return fresh.Median
+	return agreed.LonePrice()
 }
 
 // simulate passes a reading's market price and spread to a simulated venue. Two sources that disagree give it no
 // bid, because either may be frozen. A streamed reading never takes the bid away: see simulatedBid.
-func (p *prices) simulate(r core.Reading) {
-	limits := p.params.Freshness
-	if fresh, _ := guard.Freshness(limits, r.Quotes, r.MS); fresh.OK { // an overflow is no quorum
+func (p *prices) simulate(r core.Reading, agreed guard.Consensus) {
+	if fresh := agreed.Freshness(); fresh.OK {
 		p.executor.SetPrice(fresh.Median, fresh.Spread)
 		return
 	}
-	bid := guard.Majority(limits, r.Quotes, r.MS)
-	if fresh, _ := guard.Freshness(limits.ForExits(), r.Quotes, r.MS); !fresh.OK && fresh.Fresh == 2 {
+	bid := agreed.ExitPrice()
+	if agreed.TwoDisagree() {
 		bid = 0
 	}
 	if bid = cmp.Or(bid, r.Bid); bid > 0 || !r.Streamed {

@@ -26,7 +26,7 @@ func (l *Loop) checkStreams(now time.Duration) error {
 	if !sell || l.prices.dropClosedBid(context.Background(), &reading) {
 		return nil
 	}
-	l.prices.simulate(reading)
+	l.prices.simulate(reading, reading.Consensus(&l.boot.Params))
 	return l.stopOut(breach)
 }
 
@@ -48,7 +48,7 @@ func (p *prices) readStreams() (core.Reading, core.Finding) {
 	r.Streamed = true
 	r.Quotes = p.Streams.Latest(r.MS)
 	p.vet(r)
-	r.Bid = p.quotedBid(r)
+	r.Bid = p.quotedBid(r, r.Consensus(p.params))
 	return r, p.watch.CheckStreamed(r)
 }
 

@@ -47,7 +47,7 @@ func (l *Loop) RepeatStep(ctx context.Context, first, latest core.Reading) error
 		}
 		for _, r := range []core.Reading{first, latest} {
 			if !r.IsZero() {
-				l.prices.simulate(r)
+				l.prices.simulate(r, r.Consensus(&l.boot.Params))
 			}
 		}
 		if first.IsZero() || !holdsPosition(&l.state) {

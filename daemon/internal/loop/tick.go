@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/internal/loop/control"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
@@ -41,9 +42,10 @@ func (l *Loop) tick(ctx context.Context, why tickReason) error {
 	facts := &l.facts
 	verdicts := &l.last.Verdicts
 	decision := &l.decision
+	var agreed guard.Consensus
 
 	// 1. Gather order statuses, prices, balances, commands and the Lease's state.
-	if err := l.gather(ctx, obs, begun, why); err != nil {
+	if err := l.gather(ctx, obs, &agreed, begun, why); err != nil {
 		return err
 	}
 	if l.control.Halt() != "" {
@@ -56,13 +58,13 @@ func (l *Loop) tick(ctx context.Context, why tickReason) error {
 	l.takeRecorded(obs, why.recorded)
 	l.countSkipped(obs)
 	l.proposals.TakePushed(obs)
-	l.takeCandles(obs)
+	l.takeCandles(obs, agreed)
 	obs.Clip()
 
 	// 2. Compute the guards and the buy or sell signal. A user's strategy sees the guards' results,
 	// and provides the signal.
 	gathered := l.Clock.Boot()
-	l.prices.assess(obs, facts, begun)
+	l.prices.assess(obs, agreed, facts, begun)
 	l.takeRecordedMemory(obs, why.recorded, facts)
 	l.last.GuardsTook = l.Clock.Boot() - gathered
 	l.prices.notePrices(obs, facts)

@@ -13,9 +13,11 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
 
-// gather fills in the tick's observation. It queries the sources and the venue concurrently. A failed
-// query is recorded in the observation and is not an error.
-func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Duration, why tickReason) error {
+// gather fills in the tick's observation, and the consensus of its quotes. It queries the sources and
+// the venue concurrently. A failed query is recorded in the observation and is not an error.
+func (l *Loop) gather(
+	ctx context.Context, obs *core.Observation, agreed *guard.Consensus, now time.Duration, why tickReason,
+) error {
 	wall := l.Clock.Wall()
 	*obs = core.Observation{MS: wall.UnixMilli()}
 	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.gatherTime())
@@ -52,10 +54,12 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	obs.Lease = l.leaseState()
 	l.prices.vet(obs.Reading())
 	obs.SourcesUnconfirmed = l.prices.edited.Unconfirmed
-	obs.Account.Bid = cmp.Or(reply.Account.Bid, l.prices.quotedBid(obs.Reading()))
+	*agreed = guard.NewConsensus(&l.boot.Params.Freshness, obs.Quotes, obs.MS)
+	obs.Account.Bid = cmp.Or(reply.Account.Bid, l.prices.quotedBid(obs.Reading(), *agreed))
 	if r := obs.Reading(); l.prices.dropClosedBid(queryCtx, &r) {
 		obs.Quotes = r.Quotes
 		obs.Account.Bid = 0
+		*agreed = r.Consensus(&l.boot.Params)
 	}
 	if err := l.takeCommands(obs); err != nil { // a manual resolution may end startup reconciliation
 		return err

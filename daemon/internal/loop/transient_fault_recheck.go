@@ -97,23 +97,23 @@ func ticksTimePosition(specs *engine.Set, p *core.Params) bool {
 }
 
 // noteFaults remembers the tick's transient problems, and marks obs if one of them makes a signal wait.
-func (r *rechecker) noteFaults(obs *core.Observation) {
+func (r *rechecker) noteFaults(obs *core.Observation, agreed guard.Consensus) {
 	if r.Rechecks {
-		r.faults = r.faultsIn(obs)
+		r.faults = r.faultsIn(obs, agreed)
 		obs.TransientFault = !r.faults.faultFree()
 	}
 }
 
-// faultsIn returns the transient problems, such as a lost quorum, that the observation shows.
-func (r *rechecker) faultsIn(o *core.Observation) (found transientFaults) {
+// faultsIn returns the transient problems, such as a lost quorum, that the observation shows. agreed is
+// the consensus of its quotes.
+func (r *rechecker) faultsIn(o *core.Observation, agreed guard.Consensus) (found transientFaults) {
 	note := func(t transientFaults, present bool) {
 		if present {
 			found |= t
 		}
 	}
 	limits := r.params.Freshness
-	fresh, _ := guard.Freshness(limits, o.Quotes, o.MS) // An overflow is no quorum.
-	note(noQuorum, !fresh.OK)
+	note(noQuorum, !agreed.HasBuyQuorum())
 	for i := range o.Quotes {
 		note(sourceDown, limits.WhyStale(i, &o.Quotes[i], o.MS) != "")
 	}
@@ -180,7 +180,12 @@ func (r *rechecker) next(checked time.Duration, last *core.Decision) time.Durati
 // can end it.
 func (r *rechecker) needsTick(ctx context.Context) bool {
 	inVain := r.state.Quarantine.Active && r.faults&(noQuorum|blinded) != 0
-	return r.recovers() && !inVain || r.watched()&^r.faultsIn(r.observeAgain(ctx)) != 0
+	if r.recovers() && !inVain {
+		return true
+	}
+	watched := r.watched()
+	o := r.observeAgain(ctx)
+	return watched&^r.faultsIn(o, o.Reading().Consensus(r.params)) != 0
 }
 
 // observeAgain returns a partial observation, with only what is needed to tell whether the last
@@ -212,8 +217,8 @@ func (r *rechecker) observeAgain(ctx context.Context) *core.Observation {
 
 // takeCandles records the tick's transient problems. It adds the new candles to obs, unless those
 // problems defer them to a later tick.
-func (l *Loop) takeCandles(obs *core.Observation) {
-	l.rechecker.noteFaults(obs)
+func (l *Loop) takeCandles(obs *core.Observation, agreed guard.Consensus) {
+	l.rechecker.noteFaults(obs, agreed)
 	if l.rechecker.barsWait() {
 		l.proposals.WithholdCandles()
 		return

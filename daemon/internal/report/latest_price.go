@@ -34,8 +34,8 @@ func (r *Reporter) latestPrice(status loop.RunStatus, ms int64) (read Price) {
 
 // noteStandIn keeps the price of quotes that were read at the Unix time ms, if they have a quorum.
 func (r *Reporter) noteStandIn(boot *core.Boot, quotes []guard.Quote, ms int64) {
-	if fresh, _ := guard.Freshness(boot.Params.Freshness, quotes, ms); fresh.OK { // an overflow is no quorum
-		r.standIn = Price{Value: fresh.Median.String(), Time: time.UnixMilli(ms).UTC()}
+	if agreed := guard.NewConsensus(&boot.Params.Freshness, quotes, ms); agreed.HasBuyQuorum() {
+		r.standIn = Price{Value: agreed.Median().String(), Time: time.UnixMilli(ms).UTC()}
 	}
 }
 

@@ -119,8 +119,8 @@ func (e *Executor) PrepareBuy(tick, running context.Context, quotes []guard.Quot
 	if e.VenueLatency().Slow {
 		e.Renew()
 	}
-	fresh, err := guard.Freshness(e.Params.Freshness, quotes, e.Clock.Wall().UnixMilli())
-	if err != nil || !fresh.OK {
+	// The quotes have aged during the request, so the tick's consensus no longer applies.
+	if !guard.NewConsensus(&e.Params.Freshness, quotes, e.Clock.Wall().UnixMilli()).HasBuyQuorum() {
 		return 0
 	}
 	return min(e.Clock.Boot()-asked, e.Tick.Deadline) // The machine may have slept during the request.

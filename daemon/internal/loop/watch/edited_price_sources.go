@@ -58,12 +58,12 @@ func (e *EditedSources) Settled() bool { return !e.Unconfirmed && !e.NoQuorum &&
 // Vet compares a reading's quotes with its bid, which must be the venue's own or 0. It then replaces each
 // quote that must not be used with a failed one, in place. holds is true if there is a position to guard.
 func (e *EditedSources) Vet(limits guard.FreshnessLimits, r core.Reading, holds bool) {
-	if e.NoQuorum {
-		fresh, _ := guard.Freshness(limits, r.Quotes, r.MS) // An overflow is no quorum.
-		e.NoQuorum = !fresh.OK
-	}
-	if e.Unconfirmed && r.Bid > 0 {
-		e.compare(limits, r)
+	if compares := e.Unconfirmed && r.Bid > 0; compares || e.NoQuorum {
+		agreed := guard.NewConsensus(&limits, r.Quotes, r.MS)
+		e.NoQuorum = e.NoQuorum && !agreed.HasBuyQuorum()
+		if compares {
+			e.compare(limits, r, agreed)
+		}
 	}
 	if !e.Unconfirmed {
 		e.vetSuspects(limits, r)
@@ -80,9 +80,8 @@ func (e *EditedSources) Vet(limits guard.FreshnessLimits, r core.Reading, holds 
 	}
 }
 
-func (e *EditedSources) compare(limits guard.FreshnessLimits, r core.Reading) {
-	fresh, _ := guard.Freshness(limits, r.Quotes, r.MS) // An overflow is no quorum.
-	if fresh.OK && near(r.Bid, fresh.Median) {
+func (e *EditedSources) compare(limits guard.FreshnessLimits, r core.Reading, agreed guard.Consensus) {
+	if agreed.HasBuyQuorum() && near(r.Bid, agreed.Median()) {
 		*e = EditedSources{suspects: 1<<len(r.Quotes) - 1}
 		return
 	}

@@ -1,6 +1,9 @@
 package watch
 
-import "github.com/taudaemon/taudaemon/daemon/core"
+import (
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
 
 // This file times a tie between the sources and the venue's bid. Core decides what follows: see
 // core.State.Tied.
@@ -25,10 +28,10 @@ func (t *Tie) SetLongestDelay(d Time) { t.timer.LongestGap = tiePause + d }
 
 // Note takes a polled reading that began at now, and returns its core.Reading.TieMS. A reading
 // without a bid neither begins nor ends a tie. If a tie ended then, a venue that often fails to
-// respond would never be sold on.
-func (t *Tie) Note(now Time, p *core.Params, s *core.State, r core.Reading) int64 {
+// respond would never be sold on. market is the reading's guard.Consensus.ExitPrice.
+func (t *Tie) Note(now Time, p *core.Params, s *core.State, r core.Reading, market fixed.Value) int64 {
 	if r.Bid > 0 || s.Position.Qty == 0 {
-		t.timer.Note(now, s.Tied(p, r))
+		t.timer.Note(now, s.Tied(p, r, market))
 	}
 	t.readAt = now + tiePause
 	if limit := t.timer.Reaches(core.TieLimitMS); limit > now {

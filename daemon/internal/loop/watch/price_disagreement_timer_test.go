@@ -32,7 +32,7 @@ func TestTieIsTimedAcrossReadings(t *testing.T) {
 	} {
 		r := reading(".xxxx", 0, false)
 		r.Bid = c.bid * fixed.One
-		ms := tie.Note(c.at, &h.params, &h.state, r)
+		ms := tie.Note(c.at, &h.params, &h.state, r, r.Consensus(&h.params).ExitPrice())
 		if ms != c.wantMS || tie.ReadAt() != c.readAt || tie.Decided() != c.decided {
 			t.Errorf("%s: want %d ms, a reading at %d and decided %t, got %d ms, %d and %t",
 				c.name, c.wantMS, c.readAt, c.decided, ms, tie.ReadAt(), tie.Decided())
@@ -45,10 +45,10 @@ func TestTieEndsWithThePosition(t *testing.T) {
 	tie := watch.NewTie(30 * second)
 	r := reading(".xxxx", 0, false)
 	r.Bid = 80 * fixed.One
-	tie.Note(0, &h.params, &h.state, r)
+	tie.Note(0, &h.params, &h.state, r, r.Consensus(&h.params).ExitPrice())
 	h.state.Position.Qty = 0
 	r.Bid = 0
-	if ms := tie.Note(10*second, &h.params, &h.state, r); ms != 0 {
+	if ms := tie.Note(10*second, &h.params, &h.state, r, r.Consensus(&h.params).ExitPrice()); ms != 0 {
 		t.Errorf("want no tie, got one of %d ms", ms)
 	}
 }

@@ -232,14 +232,14 @@ func (r *run) coins(v fixed.Value) string  { return explain.UnitsOf(r.Market).Qu
 func (r *run) prices() {
 	limits := r.Params.Freshness
 	faults := explain.UnitsOf(r.Market).SourceFaults(&limits, r.Quotes, r.MS)
-	fresh, err := guard.Freshness(limits, r.Quotes, r.MS)
-	text := fmt.Sprintf("%d of %d sources agree", fresh.Quorum, len(r.Quotes))
-	if err != nil || !fresh.OK {
+	agreed := guard.NewConsensus(&limits, r.Quotes, r.MS)
+	text := fmt.Sprintf("%d of %d sources agree", agreed.Freshness().Quorum, len(r.Quotes))
+	if !agreed.HasBuyQuorum() {
 		r.add("prices", Fail, "%s, but the agent needs %d, so check spec.oracle; %s", text, limits.MinQuorum, faults)
 		return
 	}
-	r.price = fresh.Median
-	r.ask = fresh.Median + fresh.Spread
+	r.price = agreed.Median()
+	r.ask = agreed.BuyPrice()
 	switch {
 	case r.Params.PriceTooSmall(r.price):
 		r.add("prices", Fail, "%s: rounding would move an order's limit too far at a price of %s; "+
