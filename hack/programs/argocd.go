@@ -2,7 +2,7 @@ package programs
 
 // ArgoCD is Argo CD's command line program, which contains its controllers, and the programs that
 // they need. Argo CD 3.4 renders charts with Helm 3. PATH is not searched, because
-// docs/reference/tested.md names these versions.
+// docs/trust/limitations.md names the version of Argo CD.
 var ArgoCD = &Set{
 	name:     "argocd",
 	programs: []string{"argocd", "redis-server", "kustomize", "helm"},

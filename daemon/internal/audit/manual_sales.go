@@ -2,7 +2,9 @@ package audit
 
 import "fmt"
 
-// manualSales is what the audit remembers to notice a manual sale that is booked twice.
+// manualSales is what the audit remembers to notice a manual sale that is booked twice. It
+// misses a second booking of up to about the venue's smallest order, and one whose first record
+// was pruned or lies before an upgrade.
 type manualSales struct {
 	// lot and price are those of the last tick that knew the account.
 	lot   lot

@@ -19,7 +19,7 @@ const TranscriptShows = "it shows the account's whole balance of both assets and
 	"so read it first"
 
 // Assumptions reports what the transcript of a rehearsal that has passed shows of each assumption
-// in docs/reference/tested.md. One that it does not show is Unknown.
+// in docs/trading/exchanges.md. One that it does not show is Unknown.
 func Assumptions(f transcript.File) preflight.Result {
 	e := evidence(f.Calls)
 	if f.Venue == "binance" {

@@ -43,6 +43,10 @@
 // such a report about a sell at once. And if the response to a sell was lost, it believes an
 // exchange that can't find that sell.
 //
+// The daemon can book its position as sold by hand, and stop guarding the coins, if all of this
+// happens between two ticks: the owner cancels the exchange stop, deposits as many coins as the
+// position has and sells that quantity, and the exchange wrongly reports a balance of 0.
+//
 // While the daemon checks whether to cancel the exchange stop for a slow sale, the status shows
 // that stop as being cancelled, even if it is then kept.
 package execution
