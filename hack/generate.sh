@@ -30,6 +30,7 @@ generated=(
 	config/crd/taudaemon.schema.json
 	config/rbac/role.yaml
 	charts/taudaemon/files
+	docs/reference/codes.md
 	docs/reference/commands.md
 	docs/reference/configuration.md
 	docs/reference/metrics.md
@@ -40,7 +41,8 @@ generated=(
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/tree"
-tar -c --exclude='*_test.go' --exclude=testdata go.mod go.sum api controllers daemon specs | tar -x -C "$work/tree"
+tar -c --exclude='*_test.go' --exclude=testdata go.mod go.sum api config/monitoring controllers daemon specs |
+	tar -x -C "$work/tree"
 for path in "${generated[@]}"; do rm -rf "${work:?}/tree/$path"; done
 
 go build -modfile=hack/tools/go.mod -o "$work/controller-gen" sigs.k8s.io/controller-tools/cmd/controller-gen

@@ -20,7 +20,7 @@ const ReasonEngineStarting = "EngineStarting"
 
 // Block is one reason why an agent does not buy now.
 type Block struct {
-	// code is a reason code of docs/reference/troubleshooting.md.
+	// code is a reason code of docs/reference/codes.md.
 	Code string    `json:"code"`
 	Kind BlockKind `json:"kind"`
 	// message describes the block, and remedy how it ends. detail may quote an exchange, a price

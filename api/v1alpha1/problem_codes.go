@@ -21,7 +21,7 @@ const ReasonMarketNotListed = "MarketNotListed"
 // Problem is one way in which a running daemon does not work. No decision depends on it.
 type Problem struct {
 	// code names the problem, such as SellNotPermitted. The codes are explained in
-	// docs/reference/troubleshooting.md.
+	// docs/reference/codes.md.
 	Code string `json:"code"`
 	// since is when the problem began.
 	Since metav1.Time `json:"since"`

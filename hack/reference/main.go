@@ -22,6 +22,9 @@ func main() {
 		"risk-policy-reference.md": func() (string, error) {
 			return crdPage("RiskPolicy", policyIntro, crds+"riskpolicies.yaml")
 		},
+		"codes.md": func() (string, error) {
+			return codesPage(filepath.Join(tree, "config/monitoring/alerts.yaml"))
+		},
 		"status.md":   func() (string, error) { return statusPage(tree) },
 		"commands.md": func() (string, error) { return commandsPage(programs) },
 		"metrics.md":  metricsPage,

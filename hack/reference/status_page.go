@@ -16,7 +16,7 @@ import (
 
 const statusIntro = `This page describes what the operator reports about an agent: the [columns](#columns) of
 kubectl get, the [states](#states), the [conditions](#conditions), the [Events](#events) and the [fields](#fields).
-[Troubleshooting](troubleshooting.md) says what to do about each problem.
+[Codes and alerts](codes.md) says what to do about each problem.
 
 A change of state shows at once, and a trade within about ten seconds. The other figures are refreshed about
 once a minute. While the operator is down, the status does not change, and status.daemon.reportTime shows its age.
@@ -27,7 +27,7 @@ const conditionsIntro = `
 
 Each condition has a *reason*, which is a code for scripts, and a message for people. While no daemon has reported a
 decision, Healthy, CanBuy and Protected are Unknown, with one of the reasons of Ready. Besides the reasons below, Ready,
-Healthy and CanBuy can have the code of a fault or of a block. [Troubleshooting](troubleshooting.md) lists those codes.
+Healthy and CanBuy can have the code of a fault or of a block. [Codes and alerts](codes.md) lists those codes.
 
 **In a script, [wait for the condition Ready](../kubernetes/agents.md#change-it)** after you create or edit an agent.
 Ready is True for a Running, Paused, Quarantined or Suspended agent, and Unknown if the state is. In any other state it

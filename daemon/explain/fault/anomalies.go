@@ -66,9 +66,9 @@ func QuarantineWait(hasBlock func(code string) bool) string {
 	return ""
 }
 
-// anomalies has the rows of what a tick can find. Package explain describes one occurrence, with its figures.
-var anomalies = map[Code]Row{
-	// Warnings.
+// warnings has the rows of the minor faults that a tick can find. Package explain describes one
+// occurrence, with its figures.
+var warnings = map[Code]Row{
 	TickOverrun: {
 		Consequence: Consequence{Clause: "a buy may have been skipped"},
 		Cause:       "a tick missed its deadline",
@@ -79,6 +79,7 @@ var anomalies = map[Code]Row{
 		Consequence: buysNothing,
 		Cause:       "the price moved too far in one tick",
 		Remedy:      "compare your price sources. If the move was real, buying resumes by itself",
+		Help:        "The limit is `oracle.maxMoveBps`.",
 	},
 	ClockSkew: {
 		Consequence: buysNothing,
@@ -105,8 +106,10 @@ var anomalies = map[Code]Row{
 		Cause:       "the exchange's bid is far below the market",
 		Remedy:      "if this lasts, compare the exchange with your other price sources",
 	},
+}
 
-	// Reasons for a quarantine.
+// anomalies has the rows of the serious faults that a tick can find, which begin a quarantine.
+var anomalies = map[Code]Row{
 	OracleStale: {
 		Consequence: quarantined,
 		Cause:       "too few price sources agreed",
@@ -114,6 +117,8 @@ var anomalies = map[Code]Row{
 		SameAs:      reason.StalePrices,
 		Outage:      Symptom,
 		Persists:    true,
+		Help: "This is only a warning, unless the agent holds a position while [prices are " +
+			"missing](troubleshooting.md#prices-are-missing) for too long.",
 	},
 	GuardError: {
 		Consequence: quarantined,
@@ -126,6 +131,8 @@ var anomalies = map[Code]Row{
 		Cause:       "the Tau specs returned no decision",
 		Remedy:      "if this lasts, correct the cause of that failure. The daemon keeps trying to start Tau",
 		Persists:    true,
+		Help: "The daemon [restarts a failed binary](../trust/tau-binary.md#when-the-binary-is-slow-or-fails) by " +
+			"itself.",
 	},
 	EngineDisagreement: {
 		Consequence: quarantined,
@@ -154,6 +161,10 @@ var anomalies = map[Code]Row{
 		Consequence: Consequence{Clause: "the agent stops buying and keeps trying to sell"},
 		Cause:       "selling the position took too long",
 		Remedy:      `to see what has held up the sale, run the command "why"`,
+		Help: "The limit is [a pending sale](troubleshooting.md#the-agent-does-not-sell) that lasts four " +
+			"ticks in a row. " +
+			"A tick does not count if the daemon chose to wait, for example to let the exchange stop sell. This " +
+			"code is not [the state Stalled](#stalled-agents).",
 	},
 	OrderRejected: {
 		Consequence: quarantined,
@@ -171,6 +182,8 @@ var anomalies = map[Code]Row{
 		Remedy:      "if this lasts, look the order up at the exchange or in a block explorer",
 		SameAs:      reason.OrderUnresolved,
 		Persists:    true,
+		Help: "If the exchange never reports the order's status, [tell the agent what " +
+			"happened](../trading/daily.md#resolve-an-order).",
 	},
 	ChainReorganized: {
 		Consequence: quarantined,
@@ -188,11 +201,13 @@ var anomalies = map[Code]Row{
 		Consequence: quarantined,
 		Cause:       "an order was filled beyond its limit",
 		Remedy:      "check the exchange's order history",
+		Help:        "In a backtest, the cause is a price that jumped by more than 10 % before the fill.",
 	},
 	SettlementMismatch: {
 		Consequence: quarantined,
 		Cause:       "the exchange's report of a trade does not match the order",
 		Remedy:      "check the exchange's order history",
+		Help:        "In a backtest, the cause is a price that jumped by more than 10 % before the fill.",
 	},
 	ReplayAlert: {
 		Consequence: quarantined,
@@ -203,6 +218,7 @@ var anomalies = map[Code]Row{
 		Consequence: quarantined,
 		Cause:       "an order was not filled in time",
 		Remedy:      "if this recurs, lengthen tick.interval or raise economics.slippageBpsLimit",
+		Help:        "The Tau specs and the ledger then disagree on whether the agent holds a position.",
 	},
 	BalanceLow: {
 		Consequence:  quarantined,
@@ -210,21 +226,28 @@ var anomalies = map[Code]Row{
 		Remedy:       "check whether the coins were withdrawn, or are in another order",
 		SameAs:       reason.CoinsMissing,
 		PreventsSale: true,
+		Help: "The agent sells them if they come back. If you moved the coins on purpose, or if their market stays " +
+			"closed, [remove them from the agent's position](../trading/daily.md#write-off-missing-coins).",
 	},
 	PositionGone: {
 		Consequence: buysNothing,
 		Cause:       "the coins of the position could not be sold",
 		Remedy:      "check whether the coins were withdrawn, or their market was closed",
 		SameAs:      reason.CoinsMissing,
+		Help: "If you moved the coins on purpose, or if their market stays closed, [remove them from the agent's " +
+			"position](../trading/daily.md#write-off-missing-coins).",
 	},
 	LedgerDamaged: {
 		Consequence: quarantined,
 		Cause:       "the ledger is corrupted on disk",
 		Remedy:      "check the disk, and restore the ledger from a backup",
+		Help:        "See [Backup and recovery](../kubernetes/recovery.md).",
 	},
 	RiskHalted: {
 		Consequence: quarantined,
 		Cause:       "the drawdown limit is reached",
 		Remedy:      "review the trades",
+		Help: "The limit is `risk.maxDrawdownBps`, and a status shows this code as `MaxDrawdown`. The money that " +
+			"the agent has at its release counts as the new peak.",
 	},
 }

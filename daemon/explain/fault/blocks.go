@@ -13,6 +13,7 @@ var blocks = map[Code]Row{
 		Block:       Pause,
 		Explains:    []Code{reason.AnomalyDetected, reason.FailureEcho, reason.RiskLimit},
 		Notify:      AtOnce,
+		Help:        "[Quarantines](#quarantines) lists the faults. Some quarantines last until you release the agent.",
 	},
 	reason.Paused: {
 		Consequence: buysNothing,
@@ -34,6 +35,8 @@ var blocks = map[Code]Row{
 		Block:       Pause,
 		SameAs:      reason.Paused,
 		Notify:      AtOnce,
+		Help: "This is also the reason of the sale. With `onStop: Flatten`, the agent also sells when it is " +
+			"suspended or deleted.",
 	},
 	reason.OrderUnrecorded: {
 		Consequence: buysNothing,
@@ -44,6 +47,8 @@ var blocks = map[Code]Row{
 		Ends:    ByUser,
 		Block:   Pause,
 		Notify:  AtOnce,
+		Help: "The data folder is an old copy or a new one, or another daemon has traded this market. See [When " +
+			"the ledger lacks an order](../trading/stops.md#when-the-ledger-lacks-an-order).",
 	},
 	reason.ManualSale: {
 		Consequence: buysNothing,
@@ -54,6 +59,7 @@ var blocks = map[Code]Row{
 		Ends:    ByUser,
 		Block:   Pause,
 		Notify:  AtOnce,
+		Help:    "See [If you sell in the exchange's app](../trading/exchanges.md#if-you-sell-in-the-exchanges-app).",
 	},
 	reason.KillSwitch: {
 		Consequence: Consequence{Clause: "the agent buys nothing, and may have to sell its position"},
@@ -63,6 +69,7 @@ var blocks = map[Code]Row{
 		Ends:        ByUser,
 		Block:       Pause,
 		Notify:      AtOnce,
+		Help:        "See [the risk policy](../kubernetes/risk-policy.md).",
 	},
 	reason.PolicyViolated: {
 		Consequence: buysNothing,
@@ -71,6 +78,8 @@ var blocks = map[Code]Row{
 		Ends:        ByUser,
 		Block:       Pause,
 		Notify:      AtOnce,
+		Help: "The [risk policy](../kubernetes/risk-policy.md) can also require a sale, or make " +
+			"the agent Stalled.",
 	},
 	reason.PolicyRequired: {
 		Consequence: buysNothing,
@@ -95,6 +104,7 @@ var blocks = map[Code]Row{
 		Cause:       "the last tick found a serious fault",
 		Remedy:      `to see that fault, run the command "why"`,
 		Notify:      Never,
+		Help:        "[Quarantines](#quarantines) lists the serious faults.",
 	},
 	reason.FailureEcho: {
 		Consequence: buysNothing,
@@ -102,28 +112,35 @@ var blocks = map[Code]Row{
 		Remedy:      "the wait ends by itself",
 		Ends:        ByItself,
 		Notify:      Never,
+		Help: "The agent also sells its position, which `trades` shows as `precaution after a " +
+			"fault` or `failure echo`.",
 	},
 	reason.Warning: {
 		Consequence: buysNothing,
 		Cause:       "the last tick found a minor fault",
 		Remedy:      `if this lasts, run the command "why" to see that fault`,
+		Help:        "[Warnings](#warnings) lists the minor faults.",
 	},
 	reason.LeaseAtRisk: {
 		Consequence: buysNothing,
 		Cause:       "the daemon is late in renewing its Lease, the Kubernetes lock that lets it trade",
 		Remedy:      "if this lasts, check the daemon's access to the Kubernetes API server",
 		Outage:      SideEffect,
+		Help:        "The agent can sell only until the Lease expires.",
 	},
 	reason.Reconciling: {
 		Consequence: buysNothing,
 		Cause:       "the agent is checking the exchange for unrecorded orders",
 		Remedy:      "if this lasts more than two minutes, check the network and the exchange",
 		Outage:      Symptom,
+		Help:        "A sale may have to wait too, because a wrong guess could buy or sell twice.",
 	},
 	reason.ReduceOnly: {
 		Consequence: buysNothing,
 		Cause:       "an edit, an upgrade, a suspension or a deletion is pending",
 		Remedy:      "buying resumes once an edit or an upgrade is applied",
+		Help: "The code also appears if your own specs have failed their proof, or the agent's setup has a fault. " +
+			"The agent can still sell.",
 	},
 	reason.NotArchived: {
 		Consequence: buysNothing,
@@ -135,6 +152,7 @@ var blocks = map[Code]Row{
 		Consequence: buysNothing,
 		Cause:       "the specs are not proven",
 		Remedy:      "wait for the safety proof of your edited Tau specs, or correct them if it has failed",
+		Help:        "See [the safety proof](../trust/own-specs.md#your-specs-go-live-only-when-proven).",
 	},
 	reason.EngineStarting: {
 		Consequence: buysNothing,
@@ -142,12 +160,15 @@ var blocks = map[Code]Row{
 		Remedy:      "buying begins once the binary is ready",
 		Ends:        ByItself,
 		Notify:      Never,
+		Help:        "That usually takes less than 30 seconds.",
 	},
 	reason.PreflightNotPassed: {
 		Consequence: buysNothing,
 		Cause:       "the account checks have not passed yet",
 		Remedy:      "correct what the checks have found. The daemon repeats them until they pass",
 		Outage:      SideEffect,
+		Help: "A Live agent [checks its key, fees and order size](../trading/live.md#5-pass-the-preflight) at the " +
+			"exchange before it buys. `status` shows which check failed.",
 	},
 	reason.BalancesUnknown: {
 		Consequence: buysNothing,
@@ -175,6 +196,7 @@ var blocks = map[Code]Row{
 		Remedy:      "buying resumes with the trading hours",
 		Ends:        ByItself,
 		Notify:      Never,
+		Help:        "With `onStop: Flatten`, the agent also sells when its trading hours end.",
 	},
 	reason.RiskLimit: {
 		Consequence: buysNothing,
@@ -187,6 +209,7 @@ var blocks = map[Code]Row{
 		Remedy:      "buying resumes by itself, because each loss counts for only 24 hours",
 		AllClear:    "The daily loss limit allows buys again.",
 		Ends:        ByItself,
+		Help:        "See [the loss limits](../trading/limits.md).",
 	},
 	reason.MaxTotalLoss: {
 		Consequence: buysNothing,
@@ -211,6 +234,7 @@ var blocks = map[Code]Row{
 		Remedy:      "buying resumes when the rule ends",
 		Ends:        ByItself,
 		Outage:      SideEffect,
+		Help:        "One of [your rules](../trading/rules.md) can also require a sale.",
 	},
 	reason.SpreadTooWide: {
 		Consequence: buysNothing,
@@ -229,8 +253,9 @@ var blocks = map[Code]Row{
 	reason.StopTooSmall: {
 		Consequence: buysNothing,
 		Cause:       "the exchange stop would be below the exchange's minimum order",
-		Remedy:      "buy more at a time",
+		Remedy:      "buy more at a time (economics.tradeQuantity or tradeShareBps)",
 		Ends:        ByUser,
+		Help:        "The `size` that the strategy proposes can also make a buy too small.",
 	},
 	reason.PriceTooSmall: {
 		Consequence: buysNothing,
@@ -243,6 +268,8 @@ var blocks = map[Code]Row{
 		Cause:       "the agent's equity can't pay for a buy",
 		Remedy:      "buy less at a time (economics.tradeQuantity or tradeShareBps)",
 		Ends:        ByUser,
+		Help: "The agent's money is `economics.capital` plus its gains and minus its losses, so a deposit at the " +
+			"exchange does not increase it.",
 	},
 	reason.InsufficientFunds: {
 		Consequence: buysNothing,
@@ -255,12 +282,15 @@ var blocks = map[Code]Row{
 		Cause:       "a buy would be below the exchange's minimum order",
 		Remedy:      "buy more at a time (economics.tradeQuantity or tradeShareBps)",
 		Ends:        ByUser,
+		Help:        "The `size` that the strategy proposes can also make a buy too small.",
 	},
 	reason.OrderTooLarge: {
 		Consequence: buysNothing,
 		Cause:       "the order exceeds the position limit",
 		Remedy:      "buy less at a time (economics.tradeQuantity or tradeShareBps)",
 		Ends:        ByUser,
+		Help: "The limit is `risk.maxPositionQuantity`. The code also appears if the buy could lose more than the " +
+			"loss limits allow.",
 	},
 
 	// The ordinary course of a trade.
@@ -270,6 +300,7 @@ var blocks = map[Code]Row{
 		Remedy:      "buying resumes after the sale",
 		Block:       Trade,
 		Ends:        ByItself,
+		Help:        "An agent never adds to a position.",
 	},
 	reason.Cooldown: {
 		Consequence: buysNothing,
@@ -277,6 +308,7 @@ var blocks = map[Code]Row{
 		Remedy:      "buying resumes by itself",
 		Block:       Trade,
 		Ends:        ByItself,
+		Help:        "The setting is `risk.cooldown`.",
 	},
 	reason.EditWaits: {
 		Consequence: buysNothing,
@@ -298,6 +330,7 @@ var blocks = map[Code]Row{
 		Remedy:      "run approve with the ID of the request",
 		Block:       Trade,
 		Ends:        ByUser,
+		Help:        "See [Approve each buy](../trading/daily.md#approve-each-buy).",
 	},
 	reason.AwaitingPrice: {
 		Consequence: buysNothing,
@@ -305,6 +338,8 @@ var blocks = map[Code]Row{
 		Remedy:      "the approval lapses if the price does not return in time",
 		Block:       Trade,
 		Ends:        ByItself,
+		Help: "A signal that [waits for a lower price](../strategies/python.md#wait-for-a-price) has this code " +
+			"too.",
 	},
 	reason.ApprovalDenied: {
 		Consequence: buysNothing,
@@ -319,6 +354,8 @@ var blocks = map[Code]Row{
 			"buys again",
 		Remedy: `if your strategy always asks to buy, make it respond "flat" (no position) once after a sale`,
 		Block:  Trade,
+		Help: "The response `keep` works too. A webhook or an AI client only has to send a new `long`, and the " +
+			"built-in signal is not held back.",
 	},
 	reason.LevelReached: {
 		Consequence: buysNothing,

@@ -15,6 +15,9 @@ type Row struct {
 	Consequence Consequence
 	// Cause is a clause that completes "because". Remedy is a clause with the user's next step.
 	Cause, Remedy string
+	// Help is what docs/reference/codes.md adds to the cause and the remedy. It is Markdown in full
+	// sentences, with links that are relative to that page. No message shows it.
+	Help string
 	// Command is the subcommand that Remedy asks for, such as resume, or "".
 	Command string
 	// AllClear is the sentence that announces the end of the fault. If it is "", the alarm is quoted.
@@ -117,7 +120,7 @@ const (
 )
 
 // catalog has every row but those of the halts.
-var catalog = merge(problems, blocks, anomalies, podStates)
+var catalog = merge(problems, blocks, warnings, anomalies, podStates)
 
 func merge(groups ...map[Code]Row) map[Code]Row {
 	all := map[Code]Row{}

@@ -34,27 +34,8 @@ func TestEveryCodeHasARow(t *testing.T) {
 	}
 }
 
-func TestTroubleshootingHasEveryRow(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/troubleshooting.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var codes []string
-	for code := range catalog {
-		codes = append(codes, string(code))
-	}
-	for code := range halts {
-		codes = append(codes, string(code))
-	}
-	for _, code := range codes {
-		if !strings.Contains(string(page), "`"+code+"`") {
-			t.Errorf("expected the code %s under its symptom in troubleshooting.md, found none", code)
-		}
-	}
-}
-
 func TestNoCodeHasTwoRows(t *testing.T) {
-	if rows := len(problems) + len(blocks) + len(anomalies) + len(podStates); rows != len(catalog) {
+	if rows := len(problems) + len(blocks) + len(warnings) + len(anomalies) + len(podStates); rows != len(catalog) {
 		t.Errorf("expected %d rows, found %d", len(catalog), rows)
 	}
 }

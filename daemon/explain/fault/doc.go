@@ -8,6 +8,9 @@
 // these files. A halt is the exception, because its code means something else than an anomaly of
 // the same name.
 //
+// docs/reference/codes.md is generated from [All]. Besides the rows, it has the reasons that need no
+// row, which decision_reasons.go and operator_reasons.go describe.
+//
 // No decision and no ledger record depends on a row, so any row can be reworded. The zero Row is
 // safe: a fault that this program does not know hides no other fault, and the owner is notified of
 // it.

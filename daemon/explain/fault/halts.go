@@ -46,6 +46,10 @@ var halts = map[HaltReason]Row{
 	HaltOrdered: {
 		Cause:  "it is halted",
 		Remedy: "review the reason for the halt",
+		Help: "The status says who halted the agent. If a user ran `halt`, run `resume` to continue. If the daemon " +
+			"halted itself, [compare the agent with your " +
+			"account](../trading/stops.md#when-the-ledger-lacks-an-order) first. The operator also orders a halt " +
+			"when it [rejects the agent's ledger](../kubernetes/recovery.md#if-the-operator-rejects-a-ledger).",
 	},
 	HaltNoLease: {
 		Cause:  "the daemon can't find its Lease, the Kubernetes lock that lets it trade",
@@ -54,6 +58,9 @@ var halts = map[HaltReason]Row{
 	HaltInvalidConfig: {
 		Cause:  "a setting or a Secret is wrong",
 		Remedy: "correct the setting or the Secret",
+		Help: "In a cluster, a path such as `/secrets/kraken/api-key` means the key `api-key` of the Secret " +
+			"`kraken`. If the Tau binary is missing, see [Put the binary into a " +
+			"pod](../trust/tau-binary.md#put-the-binary-into-a-pod).",
 	},
 	HaltUndecodableReport: {
 		Cause:  "the daemon can't read the last report on its Lease",
@@ -70,11 +77,15 @@ var halts = map[HaltReason]Row{
 	HaltLedgerUnreadable: {
 		Cause:  "the daemon can't open its ledger",
 		Remedy: "check the disk, and that the daemon's user may write to the ledger's folder",
+		Help: "After \"permission denied\", let the user ID that the message names write to the volume, as a " +
+			"`hostPath` or NFS volume may need. Then run `kubectl tau restart NAME`. After a disk error, [restore " +
+			"the ledger](../kubernetes/recovery.md).",
 	},
 	HaltLedgerDamaged: {
 		Cause:     "its ledger is damaged or incomplete",
 		Remedy:    "keep the volume, and restore the ledger as described in docs/kubernetes/recovery.md",
 		HasHashes: true,
+		Help:      "The volume or folder may hold the only copy of the latest records.",
 	},
 	HaltLedgerLocked: {
 		Cause:  "another daemon is using its ledger",
@@ -90,10 +101,13 @@ var halts = map[HaltReason]Row{
 		Remedy: "if the old volume is lost, use the command recover. If you have restored a backup, accept it " +
 			"as described in docs/kubernetes/recovery.md",
 		HasHashes: true,
+		Help: "See [If the operator rejects a " +
+			"ledger](../kubernetes/recovery.md#if-the-operator-rejects-a-ledger).",
 	},
 	HaltArchiveUnusable: {
 		Cause:  "the daemon can't restore its ledger from the archive",
 		Remedy: "check the object store and the archive's Secret",
+		Help:   "If you changed `ledger-key` in the archive's Secret, put the old key back.",
 	},
 	HaltSuperseded: {
 		Cause: "a copy of this agent has taken over elsewhere",
@@ -103,22 +117,32 @@ var halts = map[HaltReason]Row{
 	HaltAnotherMarket: {
 		Cause:  "its ledger belongs to another market or venue",
 		Remedy: "set the earlier market and venue again, or give the agent another name",
+		Help:   "To change `market`, sell the position first.",
 	},
 	HaltOtherPrices: {
 		Cause:  "simulated and real prices can't share its ledger",
 		Remedy: "give the agent another name, or set the earlier price sources again",
+		Help: "A Paper agent with an archive can't switch between [simulated and real " +
+			"prices](../trading/prices.md#from-simulated-to-real-prices). In a cluster, an agent without an " +
+			"archive usually needs nothing, because the operator restarts its pod with another ledger.",
 	},
 	HaltAnotherAccount: {
 		Cause:  "its ledger seems to belong to another exchange account",
 		Remedy: "put an API key of the ledger's account into the Secret",
+		Help: "The agent has recorded and sold nothing. To start afresh, change the path in the archive's `url`, " +
+			"and delete the agent's local ledger folder or volume.",
 	},
 	HaltAnotherSecret: {
 		Cause:  "its secretRef was changed while a position or an order is open",
 		Remedy: "set secretRef back until the position is sold",
+		Help: "The new Secret might belong to another account. To replace a key during a trade, edit the contents " +
+			"of the old Secret.",
 	},
 	HaltCommandsUnreadable: {
 		Cause:  "the daemon can't read the folder of its commands",
 		Remedy: "check the owner and the permissions of that folder",
+		Help: "That folder is `commands`, next to the ledger. It must be on [a disk](../kubernetes/install.md), " +
+			"and not on an SMB share.",
 	},
 	HaltEngineState: {
 		Cause:  "the daemon can't restore the saved state of its Tau specs",
@@ -127,18 +151,24 @@ var halts = map[HaltReason]Row{
 	HaltVenueFailed: {
 		Cause:  "the daemon can't use its exchange or wallet",
 		Remedy: "check spec.venue and the key in its Secret",
+		Help:   "Usually the key is missing or malformed.",
 	},
 	HaltVenueUnreachable: {
 		Cause:  "the daemon can't check its orders at the exchange",
 		Remedy: "check the network and the API key",
+		Help:   "The daemon must make this check at an agent's very first start, and after a restore.",
 	},
 	HaltCommitFailed: {
 		Cause:  "the daemon can't write its ledger",
 		Remedy: "repair or enlarge the disk",
+		Help: "If the agent may hold a position, the daemon keeps trying. If it holds none, restart it after the " +
+			"repair.",
 	},
 	HaltLedgerPoisoned: {
 		Cause:  "the daemon can't write its ledger",
 		Remedy: "repair or enlarge the disk",
+		Help: "If the agent may hold a position, the daemon keeps trying. If it holds none, restart it after the " +
+			"repair.",
 	},
 	HaltOutcomeMismatch: {
 		Cause:  "the exchange's report of an order does not match that order",

@@ -34,5 +34,6 @@ var podStates = map[Code]Row{
 		Cause:       "a change has failed its trial in a separate pod",
 		Remedy:      "correct the cause, or revert the change. To skip the trial, see docs/kubernetes/agents.md",
 		Ends:        ByUser,
+		Help:        "No part of [the change](../kubernetes/agents.md#bad-edits) is in effect.",
 	},
 }

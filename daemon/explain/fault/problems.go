@@ -56,6 +56,7 @@ var problems = map[Code]Row{
 		Block:       Pause,
 		Explains:    withoutAccount(reason.SellNotPermitted, VenueUnavailable, reason.Quarantined),
 		Notify:      AtOnce,
+		Help:        "See [Replace an exchange key](../kubernetes/agents.md#replace-an-exchange-key).",
 	},
 	reason.SellNotPermitted: {
 		Consequence: cannotTrade,
@@ -63,6 +64,7 @@ var problems = map[Code]Row{
 		Remedy:      "check the API key and its permissions, or create a new key for this agent alone",
 		Ends:        ByUser,
 		Explains:    withoutAccount(SecretUnusable, VenueUnavailable),
+		Help:        "See [Replace an exchange key](../kubernetes/agents.md#replace-an-exchange-key).",
 	},
 	RestrictedLocation: {
 		Consequence: cannotTrade,
@@ -71,6 +73,7 @@ var problems = map[Code]Row{
 		Ends:        ByUser,
 		Explains:    withoutAccount(reason.SellNotPermitted, VenueUnavailable, reason.StalePrices, NoCandles),
 		Outage:      Lookalike,
+		Help:        "The API key is not the cause.",
 	},
 	MarketNotListed: {
 		Consequence: Consequence{Clause: "the agent can't trade", StopsHeartbeat: true},
@@ -82,6 +85,8 @@ var problems = map[Code]Row{
 			reason.PreflightNotPassed, reason.Reconciling,
 		},
 		Outage: Lookalike,
+		Help: "See [A market that an exchange does not " +
+			"list](../trading/prices.md#a-market-that-an-exchange-does-not-list).",
 	},
 	MarketDelisted: {
 		Consequence: cannotSell,
@@ -92,6 +97,9 @@ var problems = map[Code]Row{
 			NoCandles),
 		Notify: AtOnce,
 		Outage: Lookalike,
+		Help: "The agent carries on if the market returns. If [ending the " +
+			"position](../trading/daily.md#end-a-position-without-a-sale) keeps waiting, first [resolve the stop " +
+			"order](../trading/daily.md#resolve-an-order).",
 	},
 	VenueUnavailable: {
 		Consequence: cannotTrade,
@@ -101,6 +109,7 @@ var problems = map[Code]Row{
 		Explains: withoutAccount(VenueSlow, ExitBelowFloor, reason.MarketClosed, reason.StalePrices, NoCandles),
 		Notify:   AtOnce,
 		Outage:   Symptom,
+		Help:     "The exchange may also be limiting the rate of requests. The agent keeps retrying any sale.",
 	},
 	VenueSlow: {
 		Consequence: Consequence{Clause: "sales are late or may fail, and buys may be skipped", Endangers: true},
@@ -111,6 +120,8 @@ var problems = map[Code]Row{
 		Tolerated: true,
 		Notify:    AtOnce,
 		Outage:    Symptom,
+		Help: "The status shows [how slow it is](../trading/stops.md#when-the-exchange-is-slow). If responses take " +
+			"more than 10 seconds and you must sell, use the exchange's app.",
 	},
 	TooManyOpenOrders: {
 		Consequence: buysNothing,
@@ -119,6 +130,8 @@ var problems = map[Code]Row{
 		Ends:        ByUser,
 		Explains:    []Code{reason.PreflightNotPassed, reason.Reconciling},
 		Notify:      AtOnce,
+		Help: "On Kraken, the daemon reads about 4,000 orders in all markets together, whose list " +
+			"fills the 2 MiB of a response. The agent still guards and sells a position.",
 	},
 
 	// The chain.
@@ -129,6 +142,7 @@ var problems = map[Code]Row{
 		Explains:    withoutAccount(reason.StalePrices), // The pool may be a price source.
 		Notify:      AtOnce,
 		Outage:      Symptom,
+		Help:        "Status 429 means that your provider's quota is used up.",
 	},
 	reason.CoinsMissing: {
 		Consequence: cannotSell,
@@ -139,6 +153,8 @@ var problems = map[Code]Row{
 		Explains:  []Code{ExitPending},
 		Notify:    AtOnce,
 		OwnDetail: true,
+		Help: "In that case, move what is left to a new wallet. On a sale, the code means that the account lacked " +
+			"some of the position's coins, so the agent sold only what was available.",
 	},
 	AllowanceTooLow: {
 		Consequence: cannotSwap,
@@ -148,6 +164,7 @@ var problems = map[Code]Row{
 		Explains:    []Code{ExitPending, reason.PreflightNotPassed},
 		Notify:      AtOnce,
 		OwnDetail:   true,
+		Help:        "See [Allow the router to spend](../trading/uniswap.md#allow-the-router-to-spend).",
 	},
 	GasBalanceLow: {
 		Consequence: cannotSwap,
@@ -157,6 +174,7 @@ var problems = map[Code]Row{
 		Explains:    []Code{ExitPending, reason.PreflightNotPassed},
 		Notify:      AtOnce,
 		OwnDetail:   true,
+		Help:        "The status shows how much the next swap needs.",
 	},
 	GasTooExpensive: {
 		Consequence: cannotTrade,
@@ -182,6 +200,7 @@ var problems = map[Code]Row{
 		Explains:    []Code{ExitPending},
 		Notify:      AtOnce,
 		OwnDetail:   true,
+		Help:        "The limit is the sources' price minus `risk.emergencySlippageBps`.",
 	},
 	PoolAboveMarket: {
 		Consequence: Consequence{Clause: "the stops and the loss limits may misjudge the position"},
@@ -189,6 +208,8 @@ var problems = map[Code]Row{
 		Remedy:      "check the price sources, and whether the quote token has lost its peg",
 		Notify:      AtOnce,
 		OwnDetail:   true,
+		Help: "The limit is the sources' price plus `risk.emergencySlippageBps`. The agent [can still " +
+			"sell](../trading/uniswap.md#when-the-pool-and-your-sources-differ).",
 	},
 
 	// An order. The notifier has its own timer for a sale, so that no other fault hides its failure.
@@ -198,6 +219,8 @@ var problems = map[Code]Row{
 		Remedy:      "to accept that bid, sell manually at the exchange",
 		Explains:    []Code{ExitPending, BidBelowFloor},
 		Notify:      Never,
+		Help: "The command `flatten` sells at [up to 15 % below the sources' " +
+			"price](../trading/stops.md#at-what-price).",
 	},
 	reason.OrderUnresolved: {
 		Consequence: cannotTrade,
@@ -206,6 +229,8 @@ var problems = map[Code]Row{
 		Block:       Trade,
 		Explains:    []Code{ExitPending},
 		Outage:      SideEffect,
+		Help: "The daemon keeps asking, because a wrong guess could buy or sell twice. If the order's status never " +
+			"comes, [tell the agent how it ended](../trading/daily.md#resolve-an-order).",
 	},
 	ExitPending: {
 		Consequence: notSold,
@@ -218,6 +243,7 @@ var problems = map[Code]Row{
 		Consequence: Consequence{Clause: "only the daemon guards the position"},
 		Cause:       "the exchange has no working stop order for it",
 		Remedy:      "keep the daemon running, and see the status for the cause",
+		Help:        "On a sale, the code means that the agent sold because the exchange rejected its stop order.",
 	},
 	StopUnconfirmed: {
 		Consequence: Consequence{Clause: "the position may have no stop order"},
@@ -236,6 +262,9 @@ var problems = map[Code]Row{
 		Notify:       AtOnce,
 		Outage:       Symptom,
 		NamesSources: true,
+		Help: "If all sources fail, check DNS and the outbound network. If one source fails often, add another. A " +
+			"position is sold if this [lasts too long](../trading/prices.md#outages), which `trades` shows as " +
+			"`stale prices`.",
 	},
 	SourceDown: {
 		Consequence:  Consequence{Clause: "the agent relies on fewer price sources than you have listed"},
@@ -243,6 +272,9 @@ var problems = map[Code]Row{
 		Remedy:       "repair that source, or replace it in spec.oracle",
 		Outage:       SideEffect,
 		NamesSources: true,
+		Help: "The problem begins after six hours, or after five minutes if the source refuses the agent. " +
+			"The next " +
+			"[failure of a source](../trading/prices.md#when-a-source-fails) may sell a position.",
 	},
 	StrategyDown: {
 		Consequence: noSignals,
@@ -250,6 +282,9 @@ var problems = map[Code]Row{
 		Remedy:      "check the strategy and its log",
 		Notify:      AtOnce,
 		Outage:      SideEffect,
+		Help: "Stops still work. The log is in the output of `taud run`, or in `kubectl tau logs NAME " +
+			"--strategy`. A strategy's container must [serve HTTP](protocol.md). The agent [repeats the failed " +
+			"request](protocol.md#slow-and-failing-strategies).",
 	},
 	NoCandles: {
 		Consequence: noSignals,
@@ -263,6 +298,8 @@ var problems = map[Code]Row{
 		Cause:       "the agent could not accept its signal",
 		Remedy:      "correct the sender's message, and send it again",
 		Notify:      AtOnce,
+		Help: "The token was right, so the usual cause is [an invalid " +
+			"body](../strategies/webhooks.md#a-refused-signal).",
 	},
 
 	// The daemon's own setup.
@@ -286,6 +323,7 @@ var problems = map[Code]Row{
 		Remedy:      "correct that Secret before the daemon restarts",
 		Ends:        ByUser,
 		Explains:    []Code{reason.ReduceOnly},
+		Help:        "Until then, the daemon uses the last API key that it has read.",
 	},
 	reason.EngineUnavailable: {
 		Consequence: Consequence{Clause: "the agent misses buys"}, // A binary that keeps failing runs at times.
@@ -296,6 +334,8 @@ var problems = map[Code]Row{
 		Consequence: buysNothing,
 		Cause:       "the ledger's disk is nearly full",
 		Remedy:      "free some space, or enlarge the volume",
+		Help: "See [Keep the volume from filling " +
+			"up](../kubernetes/recovery.md#keep-the-volume-from-filling-up).",
 	},
 	ArchiveFailing: {
 		Consequence:  buysNothing,
@@ -304,16 +344,21 @@ var problems = map[Code]Row{
 		SameAs:       reason.NotArchived,
 		Outage:       SideEffect,
 		HoldsUpgrade: true,
+		Help: "The agent can still sell. See [Archive the " +
+			"ledger](../kubernetes/recovery.md#archive-the-ledger).",
 	},
 	NotNotifying: {
 		Consequence: Consequence{Clause: "you may miss notifications"},
 		Cause:       "the agent's requests to a receiver or to the heartbeat's URL fail",
 		Remedy:      "wait if a quota is used up, and otherwise check spec.notifications and its Secrets",
 		Outage:      SideEffect,
+		Help: "The agent still trades. The status names each [failing " +
+			"receiver](../trading/notifications.md#when-a-receiver-fails).",
 	},
 	NotListening: {
 		Consequence: Consequence{Clause: "the agent's dashboard or its webhooks don't work"},
 		Cause:       "the daemon can't open one of its ports",
 		Remedy:      "free that port, or choose another",
+		Help:        "Usually another process has that port. The agent still trades.",
 	},
 }

@@ -168,7 +168,7 @@ func (w *world) stop() {
 	}
 }
 
-// restartIfNeeded restarts a pod that has halted flat after its disk failed, as docs/reference/troubleshooting.md
+// restartIfNeeded restarts a pod that has halted flat after its disk failed, as docs/reference/codes.md
 // tells the user to. The paper venue's books show a fallback exit only after that.
 func (w *world) restartIfNeeded() {
 	if w.cluster.needsRestart && (!w.holding() || w.venue == "paper") {

@@ -12,7 +12,7 @@ import (
 
 const sellsForACause = "sells only for a cause"
 
-// cause is a reason to sell, as the world sees it. docs/trading/stops.md and docs/reference/troubleshooting.md list
+// cause is a reason to sell, as the world sees it. docs/trading/stops.md and docs/reference/codes.md list
 // them. A restart, a wrong source or a short outage is none. While a stop rests, no outage is.
 type cause string
 

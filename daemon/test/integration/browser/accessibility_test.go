@@ -160,7 +160,7 @@ func TestDocsSiteIsAccessible(t *testing.T) {
 	}
 	// These pages have wide tables or diagrams. They are too long for axe-core to check quickly.
 	for _, page := range []string{
-		"reference/troubleshooting", "reference/metrics", "repository/charts/taudaemon/index",
+		"reference/codes", "reference/metrics", "repository/charts/taudaemon/index",
 		"trading/limits", "kubernetes/recovery", "start/how-it-works",
 	} {
 		a.checkSizes("docs-"+strings.ReplaceAll(page, "/", "-"), site.URL+"/"+page+".html", ready)

@@ -285,7 +285,7 @@ func TestEachAlertFiresForItsCauseAndNotInHealth(t *testing.T) {
 }
 
 func TestEachAlertHasACauseARunbookAndASeverity(t *testing.T) {
-	const page = "docs/reference/troubleshooting.md"
+	const page = "docs/reference/codes.md"
 	runbooks, err := os.ReadFile(filepath.Join(root, page))
 	if err != nil {
 		t.Fatal(err)
