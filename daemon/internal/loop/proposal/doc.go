@@ -5,4 +5,9 @@
 // Start reading at [Collector.Ask], which returns by its deadline. Collector.askLive decides when a
 // strategy is asked about a live candle again, and [Health] says whether a strategy is starting or
 // down.
+//
+// # Limitations
+//
+// The extra ticks after a fault or a late response count towards strategy.every, so the next
+// sampled bar comes that many ticks early.
 package proposal

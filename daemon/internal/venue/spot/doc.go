@@ -82,6 +82,7 @@
 // With late statuses, a sale waits for the status of the cancelled stop if the daemon restarts just
 // after the cancel, or if the cancel gets no clear response. With other coins in the account, it
 // also waits if the rate limit has left no room to read the balances since the stop was placed.
+// At Kraken, that affects an exit that begins within about 8 s of a start and a buy.
 // Statuses and balances may both be late, and hide that the stop has just sold a part. If the
 // account had no other coins, and the owner adds some meanwhile, the sale can take that part from
 // the new coins.
