@@ -15,8 +15,8 @@ import (
 // times the tip. All offers follow from the ticket, so they need no record, and any process can find
 // them. They share one nonce, so at most one is mined.
 //
-// All of a sale's offers miss only if builders want a tip of over 27 % of maxGasPriceGwei, or if the
-// base fee rises fivefold within a minute. The sale then waits for its expiry.
+// All of a sale's offers miss only if builders want a tip of over 27 % of maxGasPriceGwei, or if
+// the base fee rises fivefold within a minute. The sale then waits for its expiry.
 
 // These two constants are part of a ticket's meaning. With other values, an upgrade would lose the
 // offers of an open order.
