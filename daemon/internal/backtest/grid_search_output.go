@@ -53,6 +53,9 @@ func (f *SearchResult) choiceMark(i int) string {
 
 // advice follows the headline.
 func (f *SearchResult) advice() string {
+	if len(f.Tried) == 1 {
+		return "There was only one combination to choose from."
+	}
 	return fmt.Sprintf("Expect that, not the top of the table: of %s, some are lucky.",
 		counted(len(f.Tried), "combination"))
 }

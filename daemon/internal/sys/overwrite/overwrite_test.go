@@ -26,7 +26,8 @@ func TestCheckComparesFilesByIdentity(t *testing.T) {
 		"h.csv": true, "./ledger/../h.csv": true, dir + "/h.csv": true, "soft": true, "hard": true,
 		"ledger": true, "ledger/new": true, "ledger/a/b/": true, "segment": true, "deep/../new": true, "dangling": true,
 		"new ./new": true, "new to-new": true, "new/r.html new": true, "new new/r.html": true,
-		"new": false, "old.html": false, "ledger2": false, "new new.html": false, "sp500-daily": false,
+		"new " + dir + "/new": true,
+		"new":                 false, "old.html": false, "ledger2": false, "new new.html": false, "sp500-daily": false,
 		"/dev/null /dev/null": false, "loop": false, "h.csv.html": false,
 	} {
 		err := overwrite.Check(overwrite.Files("--out", strings.Fields(outputs)...), inputs)
