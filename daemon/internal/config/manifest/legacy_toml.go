@@ -384,8 +384,8 @@ func (t *mission) spec() (map[string]any, error) {
 	}, nil
 }
 
-// FromTOML returns the mission's file at path as a manifest. Comments list its paths, which become
-// flags, and the keys that were not converted.
+// FromTOML returns the mission's file at path as a manifest. Comments below it list its paths, which
+// become flags, and the keys that were not converted.
 func FromTOML(path string) ([]byte, error) {
 	text, err := readFile(path)
 	if err != nil {
@@ -414,7 +414,7 @@ func FromTOML(path string) ([]byte, error) {
 	} {
 		if flag[1] != "" {
 			value := strings.ReplaceAll(suggest.Quote(flag[1]), "\n", "\n# ")
-			out = fmt.Appendf(out, "# Run with --%s %s\n", flag[0], value)
+			out = fmt.Appendf(out, "# On a host, run taud with --%s %s\n", flag[0], value)
 		}
 	}
 	if m.TauBin != "" {
@@ -432,5 +432,5 @@ func FromTOML(path string) ([]byte, error) {
 		out = fmt.Appendf(out, "# In place of %s, %s\n", table.name, table.instead)
 	}
 	manifest, err := yaml.Marshal(f.object)
-	return append(out, manifest...), err
+	return append(manifest, out...), err
 }
