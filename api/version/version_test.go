@@ -18,6 +18,10 @@ func TestVersionOfEachKindOfBuild(t *testing.T) {
 	}{
 		{"a release", "v1.2.3-rc.1", module("(devel)", ""), "v1.2.3-rc.1"},
 		{"go install", "", module("v1.2.3", "h1:x"), "v1.2.3"},
+		{"go install without any tag", "", module("v0.0.0-20270108181140-0a1b2c3d4e5f", "h1:x"),
+			"v" + Release + "+source.0a1b2c3d4e5f"},
+		{"go install after a tag", "", module("v1.2.4-0.20270108181140-0a1b2c3d4e5f", "h1:x"),
+			"v" + Release + "+source.0a1b2c3d4e5f"},
 		{"make build", "", module("(devel)", ""), "v" + Release + "+source"},
 		{"go build in a clone without tags", "", module("v0.0.0-2027-abc", ""), "v" + Release + "+source"},
 		{"no build information", "", nil, "v" + Release + "+source"},

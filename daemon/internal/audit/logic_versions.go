@@ -24,6 +24,7 @@ var releases = map[int]string{
 	23: "0.5.0",
 	24: "0.6.0",
 	25: "0.7.0",
+	26: "0.8.0",
 }
 
 // Release returns the first release with that logic version, such as 0.6.0, or "" if no release has it.
