@@ -1,8 +1,7 @@
-# Everything, for the whole cluster: kubectl apply --server-side -k config/default
+# Everything, for a cluster for development: kubectl apply --server-side -k config/default
+# To remove the operator and keep the agents, run: kubectl delete -k config/operator
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-- ../crd
-- ../admission
-- ../rbac
-- ../manager
+- ../cluster
+- ../operator

@@ -5,15 +5,8 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: team-a
 resources:
-- ../rbac
-- ../manager
+- ../operator
 patches:
-# The team's namespace already exists.
-- patch: |
-    $patch: delete
-    apiVersion: v1
-    kind: Namespace
-    metadata: {name: taudaemon-system}
 - target: {kind: ClusterRole}
   options: {allowKindChange: true}
   patch: |

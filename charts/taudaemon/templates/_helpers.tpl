@@ -29,10 +29,11 @@ annotations:
   {{- end }}
 {{- end }}
 
-{{- /* The name of an image, by its digest or its tag. The argument is the value's name and the value. */}}
+{{- /* The name of an image, by its digest or its tag. The arguments are the value's name and the root. A value of null means the chart's own image. */}}
 {{- define "taudaemon.image" -}}
 {{- $name := index . 0 }}
-{{- with index . 1 }}
+{{- $root := index . 1 }}
+{{- with index $root.Values $name }}
 {{- $tag := .tag }}
 {{- /* A commit's hash may have only digits. Helm reads it from a file as a float, and would print an exponent. */}}
 {{- if kindIs "float64" $tag }}
@@ -42,6 +43,21 @@ annotations:
 {{- end }}
 {{- end }}
 {{- .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ required (printf "%s.tag: expected a tag, or %s.digest; found neither" $name $name) $tag }}{{ end }}
+{{- else }}
+{{- index $root.Chart.Annotations (print "taudaemon.io/" $name) }}
+{{- end }}
+{{- end }}
+
+{{- /* Helm reuses stored values, so an upgrade could put new CRDs and labels on the old programs, and report success. */}}
+{{- define "taudaemon.refuseOldImage" -}}
+{{- $image := include "taudaemon.image" (list "image" .) }}
+{{- if and .Release.IsUpgrade (ne $image (index .Chart.Annotations "taudaemon.io/image")) }}
+{{- with lookup "apps/v1" "Deployment" .Release.Namespace "taudaemon-manager" }}
+{{- $installed := dig "metadata" "labels" "app.kubernetes.io/version" $.Chart.AppVersion . }}
+{{- if and (ne $installed $.Chart.AppVersion) (eq $image (first .spec.template.spec.containers).image) }}
+{{- fail (printf "image: expected an operator of version %s, but your values keep %s, which was installed with %s. To use the chart's own images, add --set image=null,agentImage=null, or remove both values from your manifest. If you build your own images, set image.tag and agentImage.tag to the new ones." $.Chart.AppVersion $image $installed) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 
@@ -67,8 +83,8 @@ affinity: {{ toJson . }}
 {{- end }}
 
 {{- define "taudaemon.container" -}}
-image: {{ include "taudaemon.image" (list "image" .Values.image) }}
-{{- with .Values.image.pullPolicy }}
+image: {{ include "taudaemon.image" (list "image" .) }}
+{{- with (.Values.image).pullPolicy }}
 imagePullPolicy: {{ . }}
 {{- end }}
 command: [/manager]

@@ -20,7 +20,7 @@ spec:
       {{- include "taudaemon.pod" . | nindent 6 }}
       containers:
       - name: taud
-        image: {{ include "taudaemon.image" (list "agentImage" .Values.agentImage) }}
+        image: {{ include "taudaemon.image" (list "agentImage" .) }}
         command: [/taud, version]
         {{- include "taudaemon.confinement" . | nindent 8 }}
         {{- include "taudaemon.hookProbes" . | nindent 8 }}

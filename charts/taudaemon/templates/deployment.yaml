@@ -1,3 +1,4 @@
+{{- include "taudaemon.refuseOldImage" . -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -86,7 +87,7 @@ spec:
         - {{ toJson . }}
         {{- end }}
         env:
-        - {name: TAUD_IMAGE, value: {{ include "taudaemon.image" (list "agentImage" .Values.agentImage) | quote }}}
+        - {name: TAUD_IMAGE, value: {{ include "taudaemon.image" (list "agentImage" .) | quote }}}
         {{- range .Values.env }}
         - {{ toJson . }}
         {{- end }}

@@ -41,7 +41,7 @@ func uninstalledUnderAHolder(e *editor) {
 }
 
 var (
-	uninstallSection = regexp.MustCompile(`(?s)\n## Uninstall\n.*?\n## `)
+	uninstallSection = regexp.MustCompile(`(?s)\n### Delete the agents too\n.*?\n## `)
 	shellBlock       = regexp.MustCompile("(?s)```sh\n(.*?)```")
 )
 

@@ -21,9 +21,12 @@ var notRun = map[string]string{
 	"make chain":        "it runs until Ctrl-C; TestRehearsalOfTheGuide runs it from the page",
 	"bin/chain/":        "it needs that chain",
 	"make deploy":       "it needs a registry; controllers/test/e2e/deploy runs it",
-	"make undeploy":     "the tests share one operator; controllers/test/e2e/deploy runs it",
 	"make chaos":        "it takes a quarter of an hour, and make e2e runs sixteen of its rounds",
 	"make release":      "it builds for four platforms; daemon/test/integration/release checks what it makes",
+	"_amd64.tar.gz":     "it needs a release; daemon/test/integration/release unpacks the archives",
+	"-f crds.yaml":      "it needs a release; controllers/test/e2e/install applies the folders that it is made of",
+	"git.example":       "it needs a git server; TestOverlayOfTheGuideNamesTheImages builds it from a local one",
+	"-k operator":       "it is that overlay",
 	"cosign ":           "it needs cosign and a release; daemon/test/integration/release verifies with a key",
 	"make docker-build": "it needs a container engine",
 	"docker ":           "it needs a container engine and a registry",
@@ -53,6 +56,7 @@ var notRun = map[string]string{
 
 // placeholders are what a reader replaces with names of their own.
 var placeholders = strings.NewReplacer(
+	"oci://registry.example/team/", "", // Helm ignores --version for a chart in a folder
 	"YOURS/", "localhost/",
 	"=TAG", "=dev",
 	"team-a", "docs-restricted", // the namespace of the page that has it

@@ -111,11 +111,16 @@ func (c clone) checkImages(t *testing.T) {
 	c.run(t, `helm pull --plain-http oci://$REGISTRY/charts/taudaemon --version ${VERSION#v} --destination bin
 		cmp bin/taudaemon-*.tgz $OUT/taudaemon-*.tgz
 		tar -xzOf bin/taudaemon-*.tgz taudaemon/LICENSE | cmp - LICENSE`)
+	const holdsAgents = `grep -xE 'kind: (Namespace|CustomResourceDefinition)' `
+	equal(t, "what holds agents in crds.yaml", "3", c.run(t, holdsAgents+`$OUT/crds.yaml | wc -l`))
+	equal(t, "what holds agents in install.yaml", "", c.run(t, holdsAgents+`$OUT/install.yaml || [ $? = 1 ]`))
 	for name, program := range map[string]string{"taudaemon": "manager", "taud": "taud"} {
 		image := "$REGISTRY/" + name + ":$VERSION"
 		image += "@" + c.run(t, "crane digest "+image)
 		c.prints(t, `cat $OUT/install.yaml`, image)
-		c.prints(t, `helm template --kube-version 1.34.0 --namespace taudaemon-system bin/taudaemon-*.tgz`, image)
+		const render = `helm template --kube-version 1.34.0 --namespace taudaemon-system bin/taudaemon-*.tgz`
+		c.prints(t, render, image)
+		c.prints(t, render+` --set image=null,agentImage=null`, image)
 		for _, arch := range []string{"amd64", "arm64"} {
 			crane := "crane --platform linux/" + arch
 			c.checkFiles(t, crane+` export `+image+` - | tar -xC $TO`, program, "linux_"+arch)
