@@ -73,8 +73,8 @@ func TestAnotherKeyIsRefusedByName(t *testing.T) {
 		{asPEM("PUBLIC KEY", der), "a public key"},
 		{asPEM("PRIVATE KEY", der[:40]), "a PEM block that is damaged"},
 		{base64.StdEncoding.EncodeToString(der), "a private key without its BEGIN and END lines"},
-		{strings.ReplaceAll(asPEM("PRIVATE KEY", der), "\n", `\n`), "122 bytes of another form"},
-		{"", "0 bytes of another form"},
+		{strings.ReplaceAll(asPEM("PRIVATE KEY", der), "\n", `\n`), "a text of another form"},
+		{"", "no text"},
 	} {
 		if _, why := signingKey(t, c[0]); !strings.Contains(why, "found "+c[1]) {
 			t.Errorf("expected an error with %q, found %q", c[1], why)

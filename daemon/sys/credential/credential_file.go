@@ -102,9 +102,13 @@ func (f File) line() (string, error) {
 	return text, nil
 }
 
-// otherForm describes a text that is no credential, without quoting it.
+// otherForm describes a text that is no credential, without quoting it or giving its length. It may
+// be a real key with a stray character, and the error reaches readers of the status.
 func otherForm(text string) string {
-	return fmt.Sprintf("%d bytes of another form%s", len(text), withInvisible(text))
+	if text == "" {
+		return "no text"
+	}
+	return "a text of another form" + withInvisible(text)
 }
 
 // withInvisible returns a clause that names the first invisible character of text, or "".
@@ -153,8 +157,12 @@ func (f File) Expected() (Hidden[string], error) {
 		return Hidden[string]{}, err
 	}
 	if len(text) < leastExpected || !isLine(text) {
+		found := otherForm(text)
+		if isLine(text) {
+			found = "a shorter line"
+		}
 		return Hidden[string]{}, fmt.Errorf("%s: expected one line of at least %d printable characters, found %s",
-			f, leastExpected, otherForm(text))
+			f, leastExpected, found)
 	}
 	if variety(text) < leastVariety {
 		return Hidden[string]{}, fmt.Errorf("%s: expected a random token, found a guessable pattern; "+

@@ -173,9 +173,9 @@ func TestHermesIsAskedAsItsDocumentationSays(t *testing.T) {
 		{"a token's file that is not there", "", ethUSD, "abc", none, "credentials: " + string(none) +
 			": expected a readable file: no such file or directory"},
 		{"an empty one", "", ethUSD, "abc", file("empty", "\n"), "credentials: " + dir +
-			"/empty: expected one line of printable characters, found 0 bytes of another form"},
+			"/empty: expected one line of printable characters, found no text"},
 		{"one of two lines", "", ethUSD, "abc", file("lines", "secret\nsecret"), "credentials: " + dir +
-			"/lines: expected one line of printable characters, found 13 bytes of another form"},
+			"/lines: expected one line of printable characters, found a text of another form"},
 		{"an unknown feed", "", strings.Repeat("1", 64), "", "", "status: the reply was HTTP 404"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -53,9 +53,9 @@ func TestBadCredentialsAreRefusedWithTheirFileAndWithoutTheirContent(t *testing.
 		"no secret file": {key, none, dir + "/none: expected a readable file: no such file or directory"},
 		"a folder":       {credential.File(dir), secret, dir + ": expected a readable file: is a directory"},
 		"an empty key": {good("empty", " \n"), secret, dir +
-			"/empty: expected one line of printable characters, found 0 bytes of another form"},
+			"/empty: expected one line of printable characters, found no text"},
 		"two lines": {good("two", "SECRET-1\nSECRET-2"), secret, dir +
-			"/two: expected one line of printable characters, found 17 bytes of another form"},
+			"/two: expected one line of printable characters, found a text of another form"},
 		"a key too long": {good("long", strings.Repeat("SECRET", 20_000)), secret, dir +
 			"/long is too large: expected at most 64 KiB, found 117 KiB; check that it is the right file"},
 		"a secret of no base64": {key, good("plain", "SECRET!"),
