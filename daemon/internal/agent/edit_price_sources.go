@@ -67,6 +67,10 @@ func Fallback(kept, edited *config.Config) *config.Config {
 	if edited == nil || c.Params.Strategy.Digest != edited.Params.Strategy.Digest {
 		c.Params.Strategy.SilentTicks = 0 // The user may have shut down the strategy that the edit replaces.
 	}
+	if edited != nil { // A mistake in an agent must not hold back the file's RiskPolicy, or its kill switch.
+		c.Policy = edited.Policy
+		c.BadPolicy = edited.BadPolicy
+	}
 	return &c
 }
 

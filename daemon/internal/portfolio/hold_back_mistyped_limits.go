@@ -58,11 +58,7 @@ func keptIfMistyped(manifests *manifest.Cache, edited *config.Config, m config.M
 	if fault == nil {
 		return nil
 	}
-	c := agent.Fallback(kept.Config, edited)
-	// A typo in an agent must not hold back the file's RiskPolicy, or its kill switch.
-	c.Policy = edited.Policy
-	c.BadPolicy = edited.BadPolicy
-	return &agent.Member{Config: c, Fault: fault}
+	return &agent.Member{Config: agent.Fallback(kept.Config, edited), Fault: fault}
 }
 
 // requireAccepted returns an error unless flag, the value of --accept-limits, lists all limits. The
