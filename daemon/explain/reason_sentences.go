@@ -43,8 +43,10 @@ func ExitCause(c reason.Code, q *core.Quarantine) reason.Code {
 	return c
 }
 
-// Exit returns the message of an order's ExitCause, or names the owner's rule that ordered it.
-func Exit(a *core.Action, q *core.Quarantine) string { return ByRule(ExitCause(a.Reason, q), a.Rule) }
+// Exit returns the message of an order's [SaleCause], or names the owner's rule that ordered it.
+func Exit(a *core.Action, q *core.Quarantine, silent bool) string {
+	return ByRule(SaleCause(a.Reason, q, silent), a.Rule)
+}
 
 // Because returns the cause of an exit as a clause. rule is the owner's rule that ordered it, or "".
 func Because(c reason.Code, rule string) string {

@@ -36,7 +36,7 @@ func (t *teller) takeOutcome(rec *records.Record, before *earlier) error {
 	books := t.books()
 	order := before.order(o)
 	if o.Side == core.Sell {
-		before.exit = explain.Exit(&order, &books.Quarantine)
+		before.exit = explain.Exit(&order, &books.Quarantine, t.silent)
 	}
 	if o.Resolution != nil {
 		t.tell(Entry{Kind: Command, Code: "resolve", Message: "You ran resolve for the order " + o.ID + ".",

@@ -2,6 +2,7 @@ package trades
 
 import (
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 // This file holds the rule for which words of the strategy a trade carries:
@@ -12,7 +13,12 @@ import (
 //   - A partial exit has the why of the keep that asked for it.
 
 // whys are the strategy's reasons for the next entry, partial exit and full exit.
-type whys struct{ entry, partialExit, exit string }
+type whys struct {
+	entry, partialExit, exit string
+	// silent is set if the exit is due to the strategy's silence. Its order is recorded as if the
+	// strategy had asked for it.
+	silent bool
+}
 
 // Decided notes the strategy's reasons in a tick. Call it before the outcomes of the tick's order.
 // It reads Obs, Facts, Position, Act and Request. A tick that neither changes the books nor has a Request may
@@ -31,6 +37,10 @@ func (j *Journal) Decided(t *core.Tick) {
 	switch {
 	case opensRequest || buysAtOnce:
 		j.whys.entry = p.Why
+		j.whys.silent = false
+	case t.Facts.WantWhy == reason.StrategySilent && exposed:
+		j.whys.exit = ""
+		j.whys.silent = true
 	case t.Facts.PartialExit.Qty > 0 && p.KeepShare == t.Facts.PartialExit.KeepShare:
 		j.whys.partialExit = p.Why
 		for i := range t.Obs.Pushed {
@@ -40,5 +50,6 @@ func (j *Journal) Decided(t *core.Tick) {
 		}
 	case p.Want == core.Flat && exposed:
 		j.whys.exit = p.Why
+		j.whys.silent = false
 	}
 }

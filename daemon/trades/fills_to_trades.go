@@ -286,7 +286,7 @@ func (j *Journal) trade(ms int64, order *core.Action, out *core.Outcome, after *
 	if order.IsPartialExit() && qty > 0 {
 		j.addPartialExit(ms, order.Reason, &before, out, after)
 	} else if out.Side == core.Sell && gone > 0 {
-		t.Reason = explain.Exit(order, &after.quarantine)
+		t.Reason = explain.Exit(order, &after.quarantine, j.whys.silent)
 		t.Forced = order.Forced
 		t.ExitWhy = ""
 		if order.Reason == reason.StrategyFlat {

@@ -35,6 +35,7 @@ type plots struct {
 	last          uint64 // tick
 	action        core.Action
 	quarantine    core.Quarantine // at the last tick
+	silent        bool            // the strategy had stopped responding at the last tick
 
 	// sampled has the ticks as candles of PastCandle. It replaces latest for an agent without
 	// candles, once there is history to continue.
@@ -67,6 +68,7 @@ func (p *plots) tick(t *core.Tick) {
 	}
 	p.last = t.Tick
 	p.quarantine = t.Quarantine
+	p.silent = t.Facts.WantWhy == reason.StrategySilent
 	p.intent(t.Act)
 	f := t.Facts
 	candles := []core.Candle{{MS: t.Obs.MS, Open: f.Price, High: f.Price, Low: f.Price, Close: f.Price}}
@@ -121,7 +123,7 @@ func (p *plots) outcome(ms int64, o *core.Outcome) {
 	} else if p.action.Side == o.Side {
 		order.Qty = p.action.Qty
 		if o.Side == core.Sell {
-			order.Reason = trades.ExitLabel(explain.Exit(&p.action, &p.quarantine))
+			order.Reason = trades.ExitLabel(explain.Exit(&p.action, &p.quarantine, p.silent))
 		}
 	}
 	switch {
