@@ -32,7 +32,7 @@ var sales = []Entry{
 	{reason.FlatStillInEffect, "The last signal that the agent received was to sell, and the position was still " +
 		"open."},
 	{reason.StrategySilent, "You have set `strategy.silentTicks`, and the strategy gave no response for that many " +
-		"ticks. `trades` shows `strategy`."},
+		"ticks."},
 	{reason.ScaleOut, "Your strategy asked for [a partial exit](../strategies/python.md#partial-exits)."},
 	{reason.Reduce, "Someone asked for a partial exit with the command `reduce`."},
 	{reason.PriceTarget, "The manifest names no strategy, and [the built-in " +
