@@ -109,7 +109,8 @@ func TestOverlayOfTheGuideNamesTheImages(t *testing.T) {
 		{"init"}, {"add", "."}, {"commit", "--no-gpg-sign", "--message", "Release"}, {"tag", "--no-sign", tag},
 	} {
 		options := []string{"-C", repository, "-c", "user.name=Test", "-c", "user.email=test@example.org"}
-		if out, err := exec.CommandContext(t.Context(), "git", append(options, args...)...).CombinedOutput(); err != nil {
+		git := exec.CommandContext(t.Context(), "git", append(options, args...)...)
+		if out, err := git.CombinedOutput(); err != nil {
 			t.Fatalf("git %s: %v: %s", args[0], err, out)
 		}
 	}
