@@ -130,6 +130,9 @@ func (r *rerun) generalNotes() (all []string) {
 	live := r.boot.Mode == string(config.ModeLive)
 	mayDiffer := f.everChanged || live || r.signals.asked != nil
 	add(r.o.Data.ledger.pruned, "earlier records were pruned, so the period begins at "+second(r.o.Data.Rows[0].MS))
+	add(r.first > r.o.Data.seqs[r.o.Data.LeadIn], "the period begins later than asked, at "+
+		second(r.accounts.data.FirstMS)+", because an order's status was unknown until then, as it is after a crash. "+
+		"To include a trade that ended meanwhile, give an earlier --from")
 	add(f.heldAtStart, "the period begins with the position that the agent held then")
 	add(f.otherSources, "the ledger has another number of price sources than the manifest, so the recorded quorum "+
 		"and ages of prices apply")

@@ -164,11 +164,23 @@ func TestRerunAroundACrashJustAfterABuy(t *testing.T) {
 	restarted := a.Clock.Now()
 	a.Tick(30)
 	a.Stop()
+	lateStarts := 0
 	for after := range 8 {
 		from := restarted.Add(time.Duration(after) * time.Second)
-		s, err := backtest.Run(t.Context(), rerunOptions(a, from, time.Time{}))
+		o := rerunOptions(a, from, time.Time{})
+		s, err := backtest.Run(t.Context(), o)
 		a.Must(err)
 		expectSameTrades(t, s, 2)
+		late := s.Period.FromMS > o.Data.Rows[0].MS
+		if noted := strings.Contains(strings.Join(s.Comparison.Notes, "\n"), "the period begins later"); noted != late {
+			t.Errorf("%d s after the crash: want a note: %t, got %q", after, late, s.Comparison.Notes)
+		}
+		if late {
+			lateStarts++
+		}
+	}
+	if lateStarts == 0 {
+		t.Error("want a period that begins later than --from, got none")
 	}
 	if c := rerun(a, "economics: {capital: '50'}").Comparison; len(c.Differences) == 0 || len(c.Notes) > 0 {
 		t.Errorf("want differences, and no note that blames the crash for them, got %+v", c)

@@ -282,6 +282,58 @@ func TestApprovedBuyIsCheckedBetweenHourlyTicks(t *testing.T) {
 	}
 }
 
+func TestApprovedBuyBetweenTicksYieldsToEveryBan(t *testing.T) {
+	t.Parallel()
+	setSwitch := func(value string) func(*desk) {
+		return func(d *desk) {
+			d.setSwitch(value)
+			d.poll()
+		}
+	}
+	for name, c := range map[string]struct {
+		ban         func(*desk)
+		halts, buys bool
+	}{
+		"no ban":                   {ban: func(*desk) {}, buys: true},
+		"a halt":                   {ban: func(d *desk) { d.Lease.Give(controlcmd.Halt, "no") }, halts: true},
+		"the kill switch, pausing": {ban: setSwitch("Pause 7")},
+		"the kill switch, selling": {ban: setSwitch("Flatten 7")},
+		"a fault that begins a quarantine": {ban: func(d *desk) {
+			d.Loop.Executor.Raise(core.SettlementMismatch, "a test")
+		}},
+		"a quarantine": {ban: func(d *desk) {
+			d.Loop.Executor.Raise(core.SettlementMismatch, "a test")
+			d.Tick(1)
+			if !d.State().Quarantine.Active {
+				d.T.Fatalf("want a quarantine, got %+v", d.State())
+			}
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t, false, withApproval, "tick: {interval: 1h}")
+			d.Start()
+			d.Until("a request", 5, func() bool { return waitingID(d.Agent) != "" })
+			d.Price = agenttest.At("102")
+			d.Lease.Command.Approve = waitingID(d.Agent)
+			d.Tick(1)
+			if r := d.State().Request; r == nil || !r.Approved || !d.Flat() {
+				t.Fatalf("want an approved buy that waits for its price, got %+v", d.State())
+			}
+			c.ban(d)
+			d.Price = agenttest.At("100")
+			if err := d.TryIdle(20 * time.Second); c.halts {
+				haltOrderedBy(t, err, "no")
+			} else {
+				d.Must(err)
+			}
+			if d.Flat() == c.buys {
+				t.Errorf("want a buy: %t, got %+v", c.buys, d.State())
+			}
+			d.CheckReplay()
+		})
+	}
+}
+
 func TestExpiredRequestIsHiddenWithoutATick(t *testing.T) {
 	t.Parallel()
 	a := agenttest.New(t, withApproval)

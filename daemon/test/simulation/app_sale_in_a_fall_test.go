@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // cancelAndSell cancels the stop in the app, and at once sells qty, rounded down to the lot.
@@ -68,6 +69,42 @@ func TestSaleInPartsSparesTheFewCoinsOfTheOwner(t *testing.T) {
 					}
 					w.stepFor(40 * time.Second)
 					w.expectPauseAfterSale(t)
+				})
+			})
+		}
+	}
+}
+
+// The first part's shortfall is booked, and a tick then finds the smaller position covered.
+func TestLastPartOfASaleCompletesItLong(t *testing.T) {
+	tier.Long(t)
+	for _, venue := range []string{"kraken KCS", "binance BCS"} {
+		for name, c := range map[string]struct {
+			firstPercent, lastPercent fixed.Value
+			hungRequests              int
+		}{
+			"a small last part":   {80, 11, 0},
+			"after hung requests": {50, 50, 4},
+		} {
+			t.Run(venue+" "+name, func(t *testing.T) {
+				trial := must(parseTrial(withInitFile(venue+" stay none;") + "; tick.interval=5s"))
+				playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
+					w.timeUntil(w.stopIsOpen)
+					percent := w.exchange.books().coins / 100
+					w.exchange.(app).transfer(w.giveOwner(30*percent), 30*percent)
+					w.stepFor(40 * time.Second)
+					w.cancelAndSell(t, c.firstPercent*percent)
+					w.stepFor(time.Minute)
+					for range c.hungRequests {
+						w.requestFaults = append(w.requestFaults, requestFault{name: "lostrequest", class: "read"})
+					}
+					w.timeUntil(func() bool { return len(w.requestFaults) == 0 })
+					w.cancelAndSell(t, c.lastPercent*percent)
+					w.stepFor(time.Minute)
+					w.expectTrueBooks(t)
+					if s := must(replayed(w.ledgerDir())); !s.Latch.ManualSale {
+						t.Errorf("want a pause for the sale, got a position of %s", s.Position.Qty)
+					}
 				})
 			})
 		}

@@ -53,6 +53,7 @@ var spotCases = map[string]func(*Venue){
 	"a stop that a query denies is still ours":            (*Venue).denyStop,
 	"a stop whose coins are on hold is still ours":        (*Venue).holdStop,
 	"a hidden stop that has filled is booked":             (*Venue).fillHiddenStop,
+	"a hidden stop that has filled is not repeated":       (*Venue).fillHiddenStopBesideOwnCoins,
 	"a refused exit leaves the stop in place":             (*Venue).refuseExit,
 	"an unlisted buy is not repeated if its coins arrive": (*Venue).hideBuy,
 	"a stop stays if its successor is rejected":           (*Venue).keepStop,
@@ -189,16 +190,37 @@ func (v *Venue) holdStop() {
 }
 
 func (v *Venue) fillHiddenStop() {
+	v.Owner.Deposit(-fixed.One)
+	stop := v.fillStopUnseen()
+	v.within(2*time.Minute, "the end of the stop", func() bool { return !v.Protected() })
+	v.expectFillOnceShown(stop)
+}
+
+// A second order would take the owner's coins, so the agent keeps asking for the stop.
+func (v *Venue) fillHiddenStopBesideOwnCoins() {
 	v.Owner.Deposit(-fixed.One + fixed.One/20)
+	stop := v.fillStopUnseen()
+	v.Idle(4 * time.Minute)
+	if open := v.State().Open; open == nil || open.ID != stop {
+		v.T.Fatalf("want the stop to stay unresolved, got %+v", v.Outcomes())
+	}
+	v.expectFillOnceShown(stop)
+}
+
+// fillStopUnseen returns the ID of a stop that has filled, and that the exchange hides.
+func (v *Venue) fillStopUnseen() string {
 	stop := v.protect()
 	v.Inject[HiddenOrders](core.Action{})
 	v.Move(9600)
 	v.Move(10_000)
-	v.within(2*time.Minute, "the end of the stop", func() bool { return !v.Protected() })
+	return stop.ID
+}
+
+func (v *Venue) expectFillOnceShown(stop string) {
 	v.Heal()
 	v.within(time.Minute, "the fill of the stop", v.Flat)
 	all := v.Outcomes()
-	if last := all[len(all)-1]; last.ID != stop.ID || last.Manual || v.State().Cash != v.Books().Quote {
+	if last := all[len(all)-1]; last.ID != stop || last.Manual || v.State().Cash != v.Books().Quote {
 		v.T.Errorf("want the fill booked as our stop's, got %+v", all)
 	}
 }

@@ -142,7 +142,8 @@ func (e *Executor) BalanceUnsettled(a *core.Account) bool {
 	notFreedYet := a.Assumed && e.State.Open == nil
 	// The exit could not have sold coins that were freed only after its last try.
 	justFreed := e.coinsLocked && e.State.Exit != "" && a.Base >= e.State.Position.Qty-e.State.Precision.Dust()
-	return lags || notFreedYet || justFreed || e.stopUnlisted() || e.awaitsSale() || e.stopAwaitsList()
+	stopUnknown := e.stopUnlisted() || e.stopMayHideFill(a)
+	return lags || notFreedYet || justFreed || stopUnknown || e.awaitsSale() || e.stopAwaitsList()
 }
 
 // Warm keeps the connection to the venue open while a position or an order exists, so that an exit

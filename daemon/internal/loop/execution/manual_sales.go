@@ -125,7 +125,7 @@ func (e *Executor) bookSale(sale *core.Adoption) error {
 func (e *Executor) findSales(ctx context.Context, v venue.SaleLister) (sales []*core.Adoption, _ error) {
 	trades, err := v.TradesSince(ctx, e.State.Covered)
 	// If the owner has fewer coins than the position, a sale after a cancel leaves a shortfall too.
-	if err != nil || e.matchSales(trades) {
+	if err != nil || e.completesSaleAfterCancel(ctx, trades) {
 		return nil, err
 	}
 	for i, qty := range positionsShares(e.State, trades, e.sales.gone) {
@@ -143,6 +143,17 @@ func (e *Executor) findSales(ctx context.Context, v venue.SaleLister) (sales []*
 		sales = append(sales, adoption)
 	}
 	return sales, nil
+}
+
+// completesSaleAfterCancel reports whether the trades complete a sale after a cancel, which then books them. They
+// begin at the last tick that found the position covered, and so may lack a part that is booked already.
+func (e *Executor) completesSaleAfterCancel(ctx context.Context, trades []venue.Trade) bool {
+	if _, wanted := e.SaleCheckAt(); wanted && e.State.Position.Cancel.Booked > 0 {
+		if all, err := e.tradesSinceCancel(ctx); err == nil { // The shortfall must not wait for a second list.
+			trades = all
+		}
+	}
+	return e.matchSales(trades)
 }
 
 // positionsShares returns how much of each trade to book against the position. It returns nil unless

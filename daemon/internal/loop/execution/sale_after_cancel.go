@@ -229,9 +229,9 @@ func (e *Executor) lookForSale(ctx context.Context, a *core.Account, u venue.Urg
 	}
 
 	now := e.Clock.Boot()
-	held := e.State.Position.Qty
 	total := max(a.Total(), 0)
-	w.surplus = max(w.surplus, total-held)
+	w.surplus = max(w.surplus, total-e.State.Position.Qty)
+	held := e.State.HeldAtCancel() // The parts that a shortfall has booked count towards the fall.
 	fell := w.surplus-(total-held) >= held-held/10
 	if before := max(w.account.Total(), 0); total != before {
 		if fell && e.State.AboutThePosition(before-total) && a.Quote > w.account.Quote {

@@ -21,20 +21,23 @@ import (
 //     would sell the owner's coins in their place. A cancelled exchange stop is disputed only if the bid
 //     has reached its trigger, because the owner may also have cancelled it to sell manually. That dispute
 //     ends as soon as the venue lists such a sale. A stop that was accepted and has vanished is disputed at
-//     any bid.
+//     any bid. If the balances confirm its fill, that dispute has no time limit. It ends when the venue shows the
+//     order, when the balances no longer show the loss, or when the user resolves the order.
 
 // buyPatience is how long after its expiry a buy's status may contradict the balances. The owner may
 // have bought or deposited those coins, so the status counts in the end.
 const buyPatience = time.Minute
 
 // sellPatience is how long a sell's status may contradict the balances. The owner may have sold or
-// withdrawn those coins, and the position could then never be sold.
+// withdrawn those coins, and the position could then never be sold. Neither explains an order that has vanished.
 const sellPatience = time.Minute
 
 // disputedOrder is the last order whose status the balances contradicted, and since when by Clock.Boot.
 type disputedOrder struct {
 	id    string
 	since time.Duration
+	// hiddenFill is true once known balances have shown the fill of a sell that was accepted and has vanished.
+	hiddenFill bool
 }
 
 var errCoinsNotShown = errors.New("the exchange shows the stop order as open, but not the coins that it locks")
@@ -62,11 +65,13 @@ func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus)
 	// A sell without a response has usually not arrived, and its successor needs the rate limit.
 	vanished := status.Result == core.NotFound && (sell.Trigger > 0 || sell.Side == core.Sell && e.accepted == sell.ID)
 	ourCancel := cancelled && sell.Trigger > 0 && !status.External
-	comparing := e.startup.since != 0 // a sell that the ledger lacks explains the balances: see unrecorded_orders.go
+	hidden := vanished && sell.Stop.State != core.StopPendingNew
+	// A sell that the ledger lacks may explain the balances: see unrecorded_orders.go. It does not explain a
+	// vanished stop, so an ordinary restart ends no dispute about one.
+	comparing := e.startup.since != 0 && (!hidden || !e.startup.ordinary)
 	if !isExchange || !cancelled && !vanished || ourCancel || comparing {
 		return status
 	}
-	hidden := vanished && sell.Stop.State != core.StopPendingNew
 	switch c := &e.State.Covered; {
 	case e.disputed.id == sell.ID || e.mayHaveFilled(ctx, sell):
 		e.disputeSell(ctx, sell, hidden, hidden)
@@ -75,7 +80,7 @@ func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus)
 	}
 	const why = "the balances show a sale that its status lacks"
 	switch {
-	case e.disputed.id != sell.ID || e.Clock.Boot()-e.disputed.since > sellPatience:
+	case e.disputed.id != sell.ID, !e.disputed.hiddenFill && e.Clock.Boot()-e.disputed.since > sellPatience:
 		return status
 	case status.External && e.listsSaleSince(ctx, status.MS, sell.Qty-sell.Qty/50):
 		e.disputed = disputedOrder{}
@@ -98,18 +103,37 @@ func (e *Executor) mayHaveFilled(ctx context.Context, sell *core.Intent) bool {
 // vanished. A tick may since have taken its fill for a fall of the owner's coins.
 func (e *Executor) disputeSell(ctx context.Context, sell *core.Intent, hidden, likely bool) {
 	a := e.Venue.Account(ctx)
-	lostSince := func(surplus fixed.Value) bool {
-		lost := surplus - a.Total() + e.State.Position.Qty
-		return max(lost-sell.Qty, sell.Qty-lost) <= sell.Qty/50
-	}
 	c := &e.State.Covered
 	known := a.Err == ""
 	switch {
-	case known && !lostSince(c.Surplus) && (!hidden || c.Earlier == 0 || !lostSince(c.Earlier)):
+	case known && !e.showsFill(&a, c.Surplus) && (!hidden || c.Earlier == 0 || !e.showsFill(&a, c.Earlier)):
 		e.disputed = disputedOrder{}
+		return
 	case e.disputed.id != sell.ID && (known || likely):
-		e.disputed = disputedOrder{sell.ID, e.Clock.Boot()}
+		e.disputed = disputedOrder{id: sell.ID, since: e.Clock.Boot()}
 	}
+	if known {
+		e.disputed.hiddenFill = hidden
+	}
+}
+
+// showsFill reports whether the account has lost about the open sell's quantity, since it had that surplus
+// beyond the position.
+func (e *Executor) showsFill(a *core.Account, surplus fixed.Value) bool {
+	qty := e.State.Open.Qty
+	lost := surplus - a.Total() + e.State.Position.Qty
+	return max(lost-qty, qty-lost) <= qty/50
+}
+
+// stopMayHideFill reports whether the exchange stop's status is unknown, and the balances show its fill. A tick
+// must not count that as a fall of the owner's coins, or the ledger would forget what the dispute rests on.
+func (e *Executor) stopMayHideFill(a *core.Account) bool {
+	stop := e.State.Stop()
+	if stop == nil || e.lastOpen.id != stop.ID || e.lastOpen.failingSince == 0 || a.Err != "" {
+		return false
+	}
+	surplus := e.State.Covered.Surplus
+	return e.disputed.id == stop.ID || surplus >= stop.Qty/50 && e.showsFill(a, surplus)
 }
 
 // checkEmptyBuy returns the status of the open order. That is Pending in place of the venue's, if the
@@ -124,7 +148,7 @@ func (e *Executor) checkEmptyBuy(ctx context.Context, status venue.OrderStatus) 
 	}
 	a := e.Venue.Account(ctx)
 	if a.Err == "" && a.Total()-e.State.Covered.Surplus > buy.Qty/50 {
-		e.disputed = disputedOrder{buy.ID, e.Clock.Boot()}
+		e.disputed = disputedOrder{id: buy.ID, since: e.Clock.Boot()}
 	} else if a.Err == "" {
 		e.disputed = disputedOrder{}
 	}
