@@ -327,7 +327,7 @@ func TestProverRunsOnTheAgentsNodesIfThatIsAllowed(t *testing.T) {
 func (w *world) proveAgain(outcome proof.Outcome) {
 	w.t.Helper()
 	w.upgradeOperator(nextImage)
-	w.expectMayBuy("while the new prover runs", true)
+	w.expectMayBuy("while the new prover runs", false)
 	w.finishProof(outcome)
 }
 
@@ -384,7 +384,7 @@ func TestSpecsThatOnlyAnEarlierProverPassedBuyNothingAndSellNothingLong(t *testi
 	}
 }
 
-func TestUnfinishedProofAfterAnUpgradeLeavesTheAgentTrading(t *testing.T) {
+func TestAgentBuysAfterAnUpgradeOnlyOnceItsSpecsAreProvenAgain(t *testing.T) {
 	t.Parallel()
 	w := withEditedKernel(t)
 	w.create(liveWithMySpecs)
@@ -392,5 +392,25 @@ func TestUnfinishedProofAfterAnUpgradeLeavesTheAgentTrading(t *testing.T) {
 	w.finishProof(proof.Proven)
 	w.report(w.goodReport(w.startPod()))
 	w.proveAgain(proof.Unfinished)
-	w.expectMayBuy("without a new verdict", true)
+	w.expectMayBuy("without a new verdict", false)
+	w.expectStalled(v1alpha1.ReasonSpecsNotProven, "The agent buys nothing until")
+	w.deleteProofJob()
+	w.settle()
+	w.annotate(v1alpha1.AnnotationHoldUpgrades, "true") // An update would ban buys too.
+	w.finishProof(proof.Proven)
+	w.expectMayBuy("with the new verdict", true)
+}
+
+func TestAnotherProofDoesNotLiftTheBanOfRefutedSpecs(t *testing.T) {
+	t.Parallel()
+	w := withEditedKernel(t)
+	w.create(liveWithMySpecs)
+	w.settle()
+	w.finishProof(proof.Proven)
+	w.report(w.goodReport(w.startPod()))
+	w.upgradeOperator(nextImage)
+	w.settle()
+	w.finishProof(proof.Refuted)
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Quarantine.ClearTicks++ })
+	w.expectMayBuy("while the same specs are proven with another setting", false)
 }

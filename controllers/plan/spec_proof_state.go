@@ -33,11 +33,11 @@ func (s *ProofState) Running() bool {
 	return s.Request != nil && s.Status != nil && s.Status.Outcome == ""
 }
 
-// ProofBansBuys reports whether a Live daemon must buy nothing, because the prover has reached a
-// verdict other than Proven. After an upgrade, the pod that stays may run those very specs, with the
-// proof of an earlier prover.
+// ProofBansBuys reports whether a Live daemon must buy nothing, because the wanted specs are not proven.
+// The pod that stays may run those very specs, with the proof of an earlier prover. The ban does not wait
+// for a verdict, because each new proof would then lift the ban on specs that the last one has refuted.
 func (o *Observed) ProofBansBuys() bool {
-	return !o.proven() && proof.Outcome(o.Proof.Status.Outcome).Final() && o.mode() == v1alpha1.ModeLive
+	return !o.proven() && o.mode() == v1alpha1.ModeLive
 }
 
 // proven reports whether the wanted specs may trade Live. Bundled specs need no proof.
