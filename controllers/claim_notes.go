@@ -16,8 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
-// This file reads and writes the notes on volume claims. plan/earlier_losses.go and
-// plan/account_conflicts.go have their rules.
+// This file reads and writes the notes on volume claims. plan/earlier_losses.go,
+// plan/account_conflicts.go and plan/unfinished_switch.go have their rules.
 
 // observeEarlierLosses sets o.EarlierLosses from the namespace's claims with losses on the agent's account
 // or key. Other namespaces don't count, because their users could block the agent with a forged note.

@@ -136,11 +136,14 @@ func forbidNodes(
 	return c.Get(ctx, key, obj, opts...)
 }
 
-func TestAnchorsOutliveTheClaimOfADeletedNodeLong(t *testing.T) {
+func TestAnchorsAndLossNotesOutliveTheClaimOfADeletedNodeLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
+	noted := w.claim()
+	noted.Annotations[desired.AnnotationLosses] = desired.LossNotes{"live-BTC-USD": {InTotal: "5"}}.Encode()
+	w.must(w.c.Update(w.ctx, noted))
 	w.strand()
 	w.settle()
 	w.must(w.c.Delete(w.ctx, w.claim())) // as kubectl tau recover does
@@ -156,6 +159,9 @@ func TestAnchorsOutliveTheClaimOfADeletedNodeLong(t *testing.T) {
 	want := old.Annotations[desired.AnnotationAnchors]
 	if next := w.claim(); next.UID == old.UID || want == "" || next.Annotations[desired.AnnotationAnchors] != want {
 		w.t.Errorf("expected a new claim with the anchors %q, found %v", want, next.ObjectMeta)
+	}
+	if got := desired.LossNotesOf(w.claim())["live-BTC-USD"].InTotal; got != "5" {
+		w.t.Errorf("expected the loss of 5 on the new claim, found %q", got)
 	}
 	if lost := w.resource().Status.LostVolume; lost != nil {
 		w.t.Errorf("expected no lostVolume once the new claim has the anchors, found %+v", lost)

@@ -19,7 +19,17 @@ const (
 	// AnnotationLosses holds the LossNotes of the claim's ledgers as JSON. The user removes it to start
 	// a new budget.
 	AnnotationLosses = "taudaemon.io/losses"
+	// AnnotationLeavingLive holds the LeavingLiveNote while a switch to mode Paper waits for the sale of a
+	// Live position.
+	AnnotationLeavingLive = "taudaemon.io/leaving-live"
 )
+
+// LeavingLiveNote returns the ledger's folder and the AccountDigest that the agent has in mode Live.
+func LeavingLiveNote(td *v1alpha1.TauDaemon) string {
+	live := *td
+	live.Spec.Mode = v1alpha1.ModeLive
+	return LedgerFolder(&live) + " " + AccountDigest(&live)
+}
 
 // LossNote is what a Live ledger has used of its loss limits, and where.
 type LossNote struct {
@@ -41,11 +51,15 @@ const longestLossNotes = 20 << 10
 
 // LossNotesOf returns the notes on a claim, which may be nil. A malformed annotation has none. Nor has a
 // claim that a failover has left, because its successor has the current ones.
-func LossNotesOf(claim *corev1.PersistentVolumeClaim) (notes LossNotes) {
+func LossNotesOf(claim *corev1.PersistentVolumeClaim) LossNotes {
 	if claim == nil || claim.Annotations[AnnotationSuccessor] != "" {
 		return nil
 	}
-	text := claim.Annotations[AnnotationLosses]
+	return DecodeLossNotes(claim.Annotations[AnnotationLosses])
+}
+
+// DecodeLossNotes is the inverse of Encode. A malformed text has no notes.
+func DecodeLossNotes(text string) (notes LossNotes) {
 	if text == "" || len(text) > longestLossNotes || json.Unmarshal([]byte(text), &notes) != nil {
 		return nil
 	}

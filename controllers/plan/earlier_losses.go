@@ -113,6 +113,7 @@ func (o *Observed) reportOfLedger() *v1alpha1.Report {
 // lossNotes returns the notes that the claim should have.
 func (o *Observed) lossNotes() desired.LossNotes {
 	notes := desired.LossNotes{}
+	maps.Copy(notes, desired.DecodeLossNotes(o.carriedLosses()))
 	maps.Copy(notes, desired.LossNotesOf(o.Claim))
 	account := desired.AccountDigest(o.TauDaemon)
 	r := o.reportOfLedger()
@@ -152,6 +153,9 @@ func (o *Observed) claimNotesDue() map[string]string {
 	}
 	if account := o.accountNoteDue(); account != "" {
 		due[desired.AnnotationAccount] = account
+	}
+	if note := o.switchNote(); note != o.Claim.Annotations[desired.AnnotationLeavingLive] {
+		due[desired.AnnotationLeavingLive] = note
 	}
 	if len(due) == 0 {
 		return nil

@@ -18,6 +18,10 @@ func showsStart(s *v1alpha1.TauDaemonStatus) bool {
 	return s.Daemon != nil || s.Position != nil || s.Ledger != nil || s.APIKeyID != ""
 }
 
+// InheritsLedger reports whether a Live agent has found its ledger on the volume, as after a restore. That
+// ledger may have a position, so the status must not look idle while the first daemon is still to come.
+func (o *Observed) InheritsLedger() bool { return o.live() && o.ownsLedger() && !o.accountInUse() }
+
 // showsLiveStart reports whether the status has seen a Live daemon. Until it has, that daemon buys nothing:
 // see awaitsFirstStatus. The fields daemon and ledger prove nothing, because they outlast a change of mode.
 func showsLiveStart(s *v1alpha1.TauDaemonStatus) bool {

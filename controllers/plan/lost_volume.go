@@ -15,7 +15,8 @@ import (
 // whether the claim's node is gone.
 //
 // This concerns only an agent that gets no standby (failover.go). It is Stalled until the user runs
-// kubectl tau recover, which deletes the claim. Its anchors wait in status.internal.lostVolume for the next one.
+// kubectl tau recover, which deletes the claim. Its anchors and its notes of losses wait in
+// status.internal.lostVolume for the next one.
 
 // NodePoll is how often the operator looks for the node of a pod's volume while that pod has no node.
 // It may not watch nodes.
@@ -64,16 +65,19 @@ func (o *Observed) Restorable() bool {
 	return archive != "" && seen != nil && seen.WitnessedIn == archive && o.HeadState.Rejected == nil
 }
 
-// LostVolume returns status.internal.lostVolume. It stays until the next claim has the anchors.
+// LostVolume returns status.internal.lostVolume. It stays until the next claim has the anchors and
+// the notes of losses.
 func (o *Observed) LostVolume() *v1alpha1.LostVolume {
 	if o.DeletedNode != "" {
 		return &v1alpha1.LostVolume{
 			Node:     o.DeletedNode,
 			ClaimUID: o.Claim.UID,
 			Anchors:  o.Claim.Annotations[desired.AnnotationAnchors],
+			Losses:   desired.LossNotesOf(o.Claim).Encode(),
 		}
 	}
-	if o.Claim == nil || o.replacingClaim() || o.carriedAnchors() != "" {
+	notesDue := o.carriedLosses() != "" && len(o.lossNotes()) > 0
+	if o.Claim == nil || o.replacingClaim() || o.carriedAnchors() != "" || notesDue {
 		return o.TauDaemon.Status.LostVolume.DeepCopy()
 	}
 	return nil
@@ -92,6 +96,15 @@ func (o *Observed) carriedAnchors() string {
 		return ""
 	}
 	return lost.Anchors
+}
+
+// carriedLosses returns the loss notes of a lost volume if a new claim has none yet, or "".
+func (o *Observed) carriedLosses() string {
+	lost := o.TauDaemon.Status.LostVolume
+	if lost == nil || o.Claim == nil || o.Claim.UID == lost.ClaimUID || len(desired.LossNotesOf(o.Claim)) > 0 {
+		return ""
+	}
+	return lost.Losses
 }
 
 // anchors returns the volume claim's anchors, or those carried over from a lost volume.
