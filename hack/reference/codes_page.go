@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -35,8 +36,9 @@ type codeTable struct {
 func codeTables() []codeTable {
 	all := fault.All()
 	return []codeTable{
-		{title: "Blocks", entries: all.Blocks, intro: "A block is a reason why the agent does not buy. " +
-			"`status --details` lists every block. A [problem](#problems) can block buys too."},
+		{title: "Blocks", entries: entries(all.Blocks),
+			intro: "A block is a reason why the agent does not buy. " +
+				"`status --details` lists every block. A [problem](#problems) can block buys too."},
 		{title: "Signals", entries: all.Signals, intro: "These codes say why a signal did not lead to a buy. " +
 			"A signal is `long` (buy), `flat` (hold no position) or `keep` (no change)."},
 		{title: "Sales and burns", entries: all.Sales, intro: "These codes say why the agent sold or burned. " +
@@ -48,20 +50,23 @@ func codeTables() []codeTable {
 			intro: "These codes say why the agent has not sold yet, although it has decided to."},
 		{title: "Partial exits", entries: all.PartialExits,
 			intro: "These codes say why the agent did not sell a part of its position."},
-		{title: "Problems", entries: all.Problems, intro: "A problem means that something that the agent needs " +
-			"does not work. On Uniswap, most problems leave a position unguarded, because a pool has no stop " +
-			"order. The daemon checks the wallet every 30 seconds, and simulates a sale of its position."},
+		{title: "Problems", entries: entries(all.Problems),
+			intro: "A problem means that something that the agent needs " +
+				"does not work. On Uniswap, most problems leave a position unguarded, because a pool has no stop " +
+				"order. The daemon checks the wallet every 30 seconds, and simulates a sale of its position."},
 		{title: "Price sources", entries: all.Prices,
 			intro: "These codes say why the agent has no reliable price, or ignores one source."},
-		{title: "Warnings", entries: all.Warnings, intro: "A warning is a minor fault, which does not make the " +
-			"agent sell. Every warning except `TickOverrun` blocks buys while it lasts."},
-		{title: "Quarantines", entries: all.Quarantines, intro: "After a serious fault, the agent " +
-			"sells any position and stops buying. If [that quarantine](troubleshooting.md#quarantined) does not end " +
-			"by itself, fix the cause, and then release the agent with the command that `status` shows."},
+		{title: "Warnings", entries: entries(all.Warnings),
+			intro: "A warning is a minor fault, which does not make the " +
+				"agent sell. Every warning except `TickOverrun` blocks buys while it lasts."},
+		{title: "Quarantines", entries: entries(all.Quarantines),
+			intro: "After a serious fault, the agent sells any position and stops buying. " +
+				"If [that quarantine](troubleshooting.md#quarantined) does not end by itself, fix the cause, " +
+				"and then release the agent with the command that `status` shows."},
 		{entries: all.ExactCauses, intro: "In the ledger, these codes name the exact cause of a fault:"},
-		{title: "Halts", entries: all.Halts, idPrefix: "halt-",
+		{title: "Halts", entries: entries(all.Halts), idPrefix: "halt-",
 			intro: "A halted agent neither buys nor sells, so only an exchange stop protects its position."},
-		{title: "Starts and edits", entries: all.PodStates,
+		{title: "Starts and edits", entries: entries(all.PodStates),
 			intro: "An agent in a cluster has these reasons while it starts, or after an edit. " +
 				"[Status](status.md#ready) lists all reasons of the operator's conditions."},
 		{title: "Stalled agents", entries: all.Unguarded,
@@ -70,6 +75,30 @@ func codeTables() []codeTable {
 		{title: "Deletions and suspensions", entries: all.StopDelays, intro: "These are the reasons of the " +
 			"condition `StopDelayed`, which can also have [PositionUnguarded](#positionunguarded)."},
 	}
+}
+
+// entries returns a group in alphabetical order. It leaves out the usual consequence, because the page
+// states that once.
+func entries[C ~string](group fault.Group[C]) []fault.Entry {
+	var all []fault.Entry
+	for _, code := range slices.Sorted(maps.Keys(group.Rows)) {
+		row := group.Rows[code]
+		statement := row.Statement()
+		if row.Consequence == group.Usual {
+			statement = row.Cause
+		}
+		if rest, found := strings.CutPrefix(statement, "its "); found {
+			statement = "the agent's " + rest
+		}
+		text := asSentence(statement) + " " + asSentence(row.Remedy) + " " + row.Help
+		all = append(all, fault.Entry{Code: fault.Code(code), Text: strings.TrimSpace(text)})
+	}
+	return all
+}
+
+// asSentence makes a sentence of a clause.
+func asSentence(clause string) string {
+	return strings.ToUpper(clause[:1]) + clause[1:] + "."
 }
 
 // codesPage returns the page about the codes of package fault, and the alerts in the file of rules.

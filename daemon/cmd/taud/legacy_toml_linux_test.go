@@ -153,7 +153,7 @@ words = ["KEY"]`, "KEY", secret))
 	}
 	put(t, h.dir, "kept.toml", readText(t, "data/manifest.toml"))
 	_, kept, _ := runCLI(t, "init", "--from", "kept.toml")
-	if _, settings, ok := strings.Cut(kept, "apiVersion"); !ok || !strings.HasSuffix(converted, settings) {
+	if settings, _, ok := strings.Cut(kept, "\n# "); !ok || !strings.HasPrefix(converted, settings+"\n# ") {
 		t.Errorf("want the kept copy to have the same settings, got\n%s", kept)
 	}
 	put(t, h.dir, "taud.toml", mission+"[walet]")

@@ -1,11 +1,5 @@
 package fault
 
-import (
-	"maps"
-	"slices"
-	"strings"
-)
-
 // Entry is what docs/reference/codes.md says about one code.
 type Entry struct {
 	Code Code
@@ -13,26 +7,38 @@ type Entry struct {
 	Text string
 }
 
+// Group is a table of the catalog.
+type Group[C ~string] struct {
+	Rows map[C]Row
+	// Usual is the consequence of most rows, if there is one.
+	Usual Consequence
+}
+
 // Reference has an entry for each code, grouped by where a user meets the code. Only a halt can have
 // the same code as an entry of another group.
 type Reference struct {
-	// These groups have the rows of the catalog, in alphabetical order.
-	Blocks, Problems, Warnings, Quarantines, PodStates, Halts []Entry
+	// These groups have the rows of the catalog.
+	Blocks      Group[Code]
+	Problems    Group[Code]
+	Warnings    Group[Code]
+	Quarantines Group[Code]
+	PodStates   Group[Code]
+	Halts       Group[HaltReason]
 	// These groups have the reasons of a decision that are no fault, and so have no row.
 	Signals, Sales, DelayedSales, PartialExits, Prices, ExactCauses []Entry
 	// These groups have reasons of the operator's conditions.
 	Unguarded, Stalls, StopDelays []Entry
 }
 
-// All returns the content of docs/reference/codes.md. The caller must not modify the slices.
+// All returns the content of docs/reference/codes.md. The caller must not modify it.
 func All() Reference {
 	return Reference{
-		Blocks:      entries(blocks, buysNothing),
-		Problems:    entries(problems, Consequence{}),
-		Warnings:    entries(warnings, buysNothing),
-		Quarantines: entries(anomalies, quarantined),
-		PodStates:   entries(podStates, Consequence{}),
-		Halts:       entries(halts, Consequence{}),
+		Blocks:      Group[Code]{Rows: blocks, Usual: buysNothing},
+		Problems:    Group[Code]{Rows: problems},
+		Warnings:    Group[Code]{Rows: warnings, Usual: buysNothing},
+		Quarantines: Group[Code]{Rows: anomalies, Usual: quarantined},
+		PodStates:   Group[Code]{Rows: podStates},
+		Halts:       Group[HaltReason]{Rows: halts},
 
 		Signals:      signals,
 		Sales:        sales,
@@ -45,27 +51,4 @@ func All() Reference {
 		Stalls:     stalls,
 		StopDelays: stopDelays,
 	}
-}
-
-// entries leaves out the consequence that is usual for the rows, because the page states it once.
-func entries[C ~string](rows map[C]Row, usual Consequence) []Entry {
-	var all []Entry
-	for _, code := range slices.Sorted(maps.Keys(rows)) {
-		row := rows[code]
-		statement := row.Statement()
-		if row.Consequence == usual {
-			statement = row.Cause
-		}
-		if rest, found := strings.CutPrefix(statement, "its "); found {
-			statement = "the agent's " + rest
-		}
-		text := sentence(statement) + " " + sentence(row.Remedy) + " " + row.Help
-		all = append(all, Entry{Code: Code(code), Text: strings.TrimSpace(text)})
-	}
-	return all
-}
-
-// sentence makes a sentence of a clause.
-func sentence(clause string) string {
-	return strings.ToUpper(clause[:1]) + clause[1:] + "."
 }

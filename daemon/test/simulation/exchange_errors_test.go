@@ -29,7 +29,7 @@ type refusal struct {
 // a venue. An error that is added there is thus tested without an edit here.
 func inErrorTables(t *testing.T, venue, pattern string) (found []string) {
 	for _, file := range []string{"venue/" + venue + "/errors.go", "sys/ratelimit/recognize_rate_limits.go"} {
-		source := string(must(os.ReadFile("../../../daemon/" + file)))
+		source := string(must(os.ReadFile("../../internal/" + file)))
 		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(source, -1) {
 			found = append(found, match[1])
 		}
