@@ -267,8 +267,11 @@ func lateSecret(e *editor) {
 	e.fails(`strategy: {http: null, inbox: {secretRef: {name: late}}}`, "the Secret late with")
 	var trial corev1.Pod
 	e.has(e.name+"-taud-trial", &trial)
-	mounts := trial.Spec.Containers[0].VolumeMounts
-	if len(mounts) != 2 || mounts[0].Name != "config" || mounts[1].Name != "secrets" {
+	var mounts []string
+	for _, mount := range trial.Spec.Containers[0].VolumeMounts {
+		mounts = append(mounts, mount.Name)
+	}
+	if !slices.Equal(mounts, []string{"config", "secrets", "whole-venue-secret"}) {
 		e.Errorf("expected the trial pod to mount no ledger and no token, found %+v", mounts)
 	}
 	e.expectOneWarning(v1alpha1.ReasonTrialFailed)
