@@ -189,7 +189,7 @@ func serviceTradesAndEnds(t *testing.T, python string, args ...string) {
 	start := func(attributes *syscall.SysProcAttr) (*exec.Cmd, error) {
 		c := exec.CommandContext(t.Context(), python, args...)
 		c.Env = append(os.Environ(), "PORT="+address[strings.LastIndex(address, ":")+1:],
-			"PYTHONPATH=../../strategy/python")
+			"PYTHONPATH=../../internal/strategy/python")
 		c.SysProcAttr = attributes
 		return c, c.Start()
 	}
