@@ -61,22 +61,28 @@ func missedCandles(c *config.Config, log logr.Logger) func(paper.Missed) []paper
 			logging.Warn(log, "no exchange served the candles that the stop order on paper has missed: "+err.Error())
 			return nil
 		}
-		return withExactFall(ctx, candles, names, market, gap)
+		return withExactFall(candles, gap, func(from, to time.Time) ([]paper.Candle, error) {
+			return firstServed(ctx, names, market, from, to)
+		})
 	}
 }
 
 // withExactFall replaces the first long candles that reach the trigger with candles of a minute, if an exchange
 // still has those. They show how and when the price fell. Two are replaced, because the low of the very first
 // candle may be older than the stop order.
+//
+// Any other candle stays if its minutes lack the fall. They may be another exchange's, or cover only its end.
 func withExactFall(
-	ctx context.Context, candles []paper.Candle, names []string, market v1alpha1.Market, gap paper.Missed,
+	candles []paper.Candle, gap paper.Missed, minutesOf func(from, to time.Time) ([]paper.Candle, error),
 ) (exact []paper.Candle) {
+	falls := func(c paper.Candle) bool { return c.Low <= gap.Trigger }
 	left := 2
 	for _, c := range candles {
 		from := time.UnixMilli(max(c.FromMS, gap.From.UnixMilli()))
-		if left > 0 && c.Low <= gap.Trigger && c.ToMS-c.FromMS > time.Minute.Milliseconds() {
+		if left > 0 && falls(c) && c.ToMS-c.FromMS > time.Minute.Milliseconds() {
 			left--
-			if minutes, err := firstServed(ctx, names, market, from, time.UnixMilli(c.ToMS)); err == nil {
+			minutes, err := minutesOf(from, time.UnixMilli(c.ToMS))
+			if err == nil && (c.FromMS < gap.From.UnixMilli() || slices.ContainsFunc(minutes, falls)) {
 				exact = append(exact, minutes...)
 				continue
 			}
