@@ -3,22 +3,17 @@ package agent
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/agentspec/proof"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
-	"github.com/taudaemon/taudaemon/daemon/core/rules"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/internal/config"
 	"github.com/taudaemon/taudaemon/daemon/internal/loop"
 	"github.com/taudaemon/taudaemon/daemon/internal/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/internal/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/internal/market/oracle"
-	"github.com/taudaemon/taudaemon/daemon/internal/sys/logging"
 )
 
 // This file holds the rule for an edit during a trade: sizes are for the next buy, and exits are for
@@ -67,7 +62,7 @@ func (d *daemon) activeSettings(recovered *replay.Replayer) settings {
 		d.log.Info("the strategy has changed", "from", cmp.Or(was, "signal"), "to", cmp.Or(is, "signal"),
 			"position", recovered.State.Position.Qty.String())
 	}
-	d.warnOfRemovedRuleFiles(active.config.Params.OwnerRules)
+	d.warnOfRemovedFiles(&active)
 	if active.specsLost != nil {
 		d.log.Error(active.specsLost,
 			"the specs that opened the position can't run with this version and these settings, so it is sold")
@@ -77,38 +72,6 @@ func (d *daemon) activeSettings(recovered *replay.Replayer) settings {
 		d.log.Info("the settings have changed during a trade", "detail", d.editNotice)
 	}
 	return active
-}
-
-// checkSpecsDirGiven returns an error if the last start had rule files, and this start on a host names
-// no folder for them. Unlike an edit of a manifest or of that folder, a missing flag is no sign that the
-// user wants to remove a rule. The error recurs at each such start: a flat agent writes no boot record,
-// and one with a position records the earlier rules again.
-func (d *daemon) checkSpecsDirGiven() error {
-	files := ruleFileNames(d.replayed.lastBoot.Params.OwnerRules)
-	if _, pod := d.platform.(inPod); pod || !d.noSpecsDir || len(files) == 0 {
-		return nil
-	}
-	return fmt.Errorf("restart with --specs-dir, because the agent last ran with rule files (%s); "+
-		"name their folder to keep them, or an empty folder to remove them", strings.Join(files, ", "))
-}
-
-// warnOfRemovedRuleFiles names the rule files of the last start that are not among the rules now.
-func (d *daemon) warnOfRemovedRuleFiles(now []rules.Rule) {
-	kept := ruleFileNames(now)
-	for _, name := range ruleFileNames(d.replayed.lastBoot.Params.OwnerRules) {
-		if !slices.Contains(kept, name) {
-			logging.Warn(d.log, "the rule "+name+" no longer applies, because its file is not among the specs")
-		}
-	}
-}
-
-func ruleFileNames(all []rules.Rule) (names []string) {
-	for _, rule := range all {
-		if rules.IsFile(rule.Name) {
-			names = append(names, rule.Name)
-		}
-	}
-	return names
 }
 
 // settingsAfter returns the configured settings, except where the ledger's open position must keep
@@ -124,10 +87,15 @@ func (s *Setup) settingsAfter(head *replay.Replayer) settings {
 	active.keepEarlierCapital(head.Boot, state)
 	active.keepEarlierPositionLimit(head.Boot, state)
 	active.keepEarlierSpecs(head.Boot, state)
-	if s.badSpecs != nil { // The bundled specs only stand in, and the agent never switches to them.
-		active.waiting = slices.DeleteFunc(active.waiting, func(edit string) bool { return edit == newSpecs })
+	if s.badSpecs != nil {
+		active.dropNewSpecs()
 	}
 	return active
+}
+
+// dropNewSpecs is for bundled specs that only stand in. The agent never switches to them.
+func (s *settings) dropNewSpecs() {
+	s.waiting = slices.DeleteFunc(s.waiting, func(edit string) bool { return edit == newSpecs })
 }
 
 // deferBuiltInSignal turns the built-in signal off if a user's strategy opened the position.
@@ -189,7 +157,11 @@ func (s *settings) keepEarlierSpecs(last *core.Boot, state *core.State) {
 // if --specs-dir was forgotten.
 func (d *daemon) keepEarlierRules(active settings) settings {
 	c := active.config
-	active.configDeferred = cmp.Or(c.BadRules, d.checkSpecsDirGiven())
+	forgotten := d.checkSpecsDirGiven()
+	if forgotten != nil {
+		active.dropNewSpecs()
+	}
+	active.configDeferred = cmp.Or(c.BadRules, forgotten)
 	if active.configDeferred == nil {
 		return active
 	}
@@ -222,10 +194,7 @@ func (d *daemon) startOverWhenFlat(active settings) loop.Observer {
 
 // describeSpecs identifies the specs and the rule files for a report.
 func (s *settings) describeSpecs() *v1alpha1.SpecsReport {
-	var texts proof.Request
-	for i, spec := range s.specs {
-		texts.Specs[i] = []byte(spec.Text)
-	}
+	texts := textsOf(&s.specs)
 	r := &v1alpha1.SpecsReport{Digest: core.DigestOfSpecs(core.SpecDigests(s.specs)), Bundled: texts.Bundled()}
 	for _, file := range replay.RuleFiles(s.config.Params.OwnerRules) {
 		r.RuleFiles = append(r.RuleFiles, v1alpha1.RuleFile(file))

@@ -115,7 +115,7 @@ func TestForgottenSpecsDirBlocksBuysUntilAFolderIsNamed(t *testing.T) {
 	if got := countRecords(h.dir, `"name":"mine.tau","since"`); got != 2 {
 		t.Errorf("expected the rule to fire at 2 ticks, found %d", got)
 	}
-	h.expectOnlyAnExit("restart with --specs-dir, because the agent last ran with rule files (mine.tau)")
+	h.expectOnlyAnExit("restart with --specs-dir, because the agent last ran with your own files (mine.tau)")
 	for _, dir := range []string{t.TempDir(), ""} {
 		h.readRulesFrom(dir)
 		if _, _, err := h.run(1, func() {}); err != nil {
