@@ -23,6 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/mcp"
 	"github.com/taudaemon/taudaemon/daemon/internal/strategy"
 	"github.com/taudaemon/taudaemon/daemon/internal/sys/logging"
+	"github.com/taudaemon/taudaemon/daemon/internal/sys/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/task"
 )
@@ -41,7 +42,7 @@ func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strat
 		return strategy.NewExec(strategy.Program{
 			Command: s.Exec, Dir: s.Dir, Env: s.Env, Timeout: timeout, Pause: time.Second,
 			Log: log.WithName("strategy"), Private: privatePaths(c), Unconfined: s.Unconfined,
-			Network: true, Port: portOf(c.Report.Listen),
+			Network: mayUseNetwork(s), Port: portOf(c.Report.Listen),
 		})
 	case "http":
 		if s.Image != "" {
@@ -50,6 +51,13 @@ func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strat
 		return strategy.NewHTTP(s.HTTP, s.HTTPToken, timeout)
 	}
 	return nil
+}
+
+// mayUseNetwork reports whether the strategy's program gets the network. A sandbox that can't close a port
+// would let the program take the machine's cloud role from the metadata service, so the user must allow that.
+// Without a sandbox, nothing can withhold the network.
+func mayUseNetwork(s *config.Strategy) bool {
+	return s.AllowNetwork || sandbox.ClosesPorts() || s.Unconfined || sandbox.Check() != nil
 }
 
 // startStrategy returns the user's strategy, or nil if there is none to call. A program that needs

@@ -4,7 +4,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/strategy"
 	"github.com/taudaemon/taudaemon/daemon/internal/sys/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/test/configtest"
 	"github.com/taudaemon/taudaemon/daemon/test/sandboxtest"
@@ -44,6 +48,7 @@ func TestLiveStrategyIsConfinedOnEveryLandlockLong(t *testing.T) {
 		h.noSandbox = sandbox.Check()
 		h.change = func(c *config.Config) {
 			c.Strategy.Env = []string{"DASHBOARD=dashboard", "STATE=" + c.Paths.StateDir}
+			c.Strategy.AllowNetwork = true
 			c.Strategy.Timeout = 20 * time.Second
 		}
 		held, decision, err := h.run(4, func() { put(t, h.dir, "dashboard", h.dashboard) })
@@ -53,6 +58,29 @@ func TestLiveStrategyIsConfinedOnEveryLandlockLong(t *testing.T) {
 		}
 		if !held {
 			t.Errorf("want a position, got the decision %q", decision)
+		}
+	})
+}
+
+func TestStrategyHasNoNetworkUnlessItsSandboxClosesPorts(t *testing.T) {
+	byDefault := map[int]bool{4: true, 5: true, 6: true}
+	sandboxtest.EachVersion(t, func(t *testing.T, version int) {
+		for name, c := range map[string]struct {
+			machine config.Machine
+			want    bool
+		}{
+			"no flag":               {config.Machine{}, byDefault[version]},
+			"--allow-network":       {config.Machine{AllowNetwork: true}, true},
+			"--unconfined-strategy": {config.Machine{UnconfinedStrategy: true}, true},
+		} {
+			td := configtest.Resource(configtest.Manifest(configtest.Simulated, configtest.Program("sh", "x")))
+			loaded, err := config.New(td, c.machine.WithDefaults(t.TempDir()), agentspec.Origin{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := NewStrategy(loaded, 0, logr.Discard()).(*strategy.Exec).Network; got != c.want {
+				t.Errorf("%s: want the network: %t, got %t", name, c.want, got)
+			}
 		}
 	})
 }

@@ -181,6 +181,8 @@ type Strategy struct {
 	Dir       string
 	// Unconfined runs that program without its sandbox.
 	Unconfined bool
+	// AllowNetwork is Machine.AllowNetwork.
+	AllowNetwork bool
 	// HTTP is the URL that requests are posted to, with the token in HTTPToken if that is set.
 	HTTP      string
 	HTTPToken credential.File

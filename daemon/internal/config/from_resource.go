@@ -174,6 +174,7 @@ func newStrategy(t *v1alpha1.StrategySpec, m *Machine, deadline time.Duration) S
 	}
 	s := Strategy{Every: int64(t.Every), Timeout: cmp.Or(duration(t.Timeout), deadline/2), History: int64(t.History)}
 	s.Unconfined = m.UnconfinedStrategy
+	s.AllowNetwork = m.AllowNetwork
 	switch {
 	case t.HTTP != nil:
 		s.HTTP = t.HTTP.URL

@@ -29,6 +29,8 @@ type Machine struct {
 	AcceptLimits []string
 	// UnconfinedStrategy runs the strategy's program without its sandbox.
 	UnconfinedStrategy bool
+	// AllowNetwork gives that program the network even if its sandbox can't close any port.
+	AllowNetwork bool
 	// FreezeAtLimit stops a recording once the daily loss limit has blocked a buy.
 	FreezeAtLimit bool
 

@@ -88,6 +88,10 @@ func Warnings(ctx context.Context, s *agent.Setup) []string {
 	}
 	if program, ok := agent.NewStrategy(c, 0, logr.Discard()).(*strategy.Exec); ok {
 		all = append(all, program.Warnings(sandbox.Check())...)
+		if !program.Network {
+			all = append(all, "the strategy's program has no network, because before Linux 6.7 it could use "+
+				"this machine's cloud role; if it needs the network and you trust it, pass --allow-network")
+		}
 	}
 	rise, err := solver.RoundTrip(c.Params.Costs)
 	if err == nil && c.Strategy.Kind() == "" && 100*c.Params.Signal.TargetBps < rise {

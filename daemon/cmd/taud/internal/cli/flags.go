@@ -75,6 +75,8 @@ func DaemonFlags(a *AgentFlags, f *pflag.FlagSet) {
 	f.StringSliceVar(&m.AcceptLimits, "accept-limits", nil,
 		"apply these new limits of a Live agent although they look like percentages, such as "+
 			"stopLossBps=30,maxDrawdownBps=50")
+	f.BoolVar(&m.AllowNetwork, "allow-network", false,
+		"before Linux 6.7: let the strategy's program use the network, and with it this machine's cloud role")
 	f.BoolVar(&m.FreezeAtLimit, "freeze-at-limit", false,
 		"stop playing recorded prices once the daily loss limit has blocked a buy, as make try does")
 	f.StringVar(&m.InboxListen, "inbox-listen", "",
