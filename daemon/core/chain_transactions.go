@@ -30,6 +30,10 @@ type Receipt struct {
 	Quote string `json:"quote"`
 }
 
+// FromBlock begins Command.OrderID if the orders that the ledger lacks are on a chain. The number of the first
+// block that may have one follows it.
+const FromBlock = "block "
+
 // maxAbandoned is the number of offers of three sales.
 const maxAbandoned = 12
 

@@ -437,6 +437,7 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 		deps.Poller = oracle.NewPoller(d.Sources, deps.InputTime())
 		d.closers.addStop(priceRequests, deps.Poller.Stop)
 	}
+	deps.LastTicket = d.lastTicket(reading)
 	deps.HasEarlierSources = d.hasEarlierSources()
 	deps.Observers = append(deps.Observers, loop.Observer{Idle: d.noteSources})
 	d.freezeAtLimit(&deps)
@@ -469,6 +470,18 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 		d.log.Error(err, "signing a checkpoint at startup failed")
 	}
 	return l, nil
+}
+
+// lastTicket returns loop.Deps.LastTicket. A failure must not keep the daemon from guarding a position.
+func (d *daemon) lastTicket(ctx context.Context) string {
+	if _, onChain := d.Config.Venue.Live.(*config.UniswapV2Venue); !onChain {
+		return ""
+	}
+	ticket, err := replay.LastTicket(ctx, d.Config.Paths.LedgerDir, d.replayed.State.Tick)
+	if err != nil {
+		d.log.Error(err, "the last tick can't be read, so the wallet's swaps are not compared with the ledger")
+	}
+	return ticket
 }
 
 // logSwitch reports that a source has switched between streaming and polling its prices.

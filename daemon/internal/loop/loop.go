@@ -104,6 +104,8 @@ type Deps struct {
 	// Pressed fires when a button of the dashboard has queued a request, which would otherwise wait for
 	// the next heartbeat. It may be nil.
 	Pressed <-chan struct{}
+	// LastTicket is the result of replay.LastTicket for an agent on a chain, and otherwise "".
+	LastTicket string
 	// Unrecorded skips encoding record bodies, for a Ledger that only counts records. It speeds up
 	// parameter searches, whose records are never read.
 	Unrecorded bool
@@ -262,6 +264,7 @@ func New(ctx context.Context, deps Deps, recovered *replay.Replayer) (*Loop, err
 		return nil, err
 	}
 	l.Executor.Reconcile(recovered, &deps.Boot)
+	l.Executor.ExpectWallet(deps.LastTicket)
 	if err := deps.Specs.Restore(l.state.Words); err != nil {
 		return nil, &HaltError{fault.HaltEngineState, err}
 	}

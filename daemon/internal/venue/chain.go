@@ -17,11 +17,23 @@ type Chain interface {
 	// Reorganized describes how the chain has undone or changed the last booked transaction. It returns
 	// "" if the transaction stands, or if the node can't tell.
 	Reorganized(ctx context.Context) string
+	// UnrecordedSince returns the block from which the wallet may have made swaps that the ledger lacks, or 0
+	// if it has made none. It uses the wallet as it was last read, and ok is false if that read has failed.
+	UnrecordedSince(ctx context.Context, seen Seen) (block uint64, ok bool)
 	// CheckWallet brings Obstacles up to date. held is the position in base units, or 0.
 	CheckWallet(ctx context.Context, held fixed.Value)
 	// Obstacles returns what would prevent the sale of held, or the next buy if held is 0, according
 	// to the latest responses. It makes no request.
 	Obstacles(held fixed.Value) Obstacles
+}
+
+// Seen is what a ledger knows of its wallet's transactions, besides the booked ones.
+type Seen struct {
+	// Ticket is the resend token of a recent tick.
+	Ticket string
+	// Open is the open order and Exit the fallback exit. Each may be nil.
+	Open *core.Intent
+	Exit *core.FallbackExit
 }
 
 // Obstacles describes each thing that would prevent a swap, or has "" for it. Amounts are in gwei and in

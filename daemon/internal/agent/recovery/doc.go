@@ -11,5 +11,5 @@
 // is open, and [Resume] does it once more after the replay.
 //
 // The books lag and are not signed, so they never replace a ledger that has ticked. On a host
-// nothing remembers the ledger, and an older copy of its folder goes unnoticed.
+// nothing remembers the ledger, and only the venue's orders reveal an older copy of its folder.
 package recovery

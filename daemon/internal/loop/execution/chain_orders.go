@@ -2,6 +2,7 @@ package execution
 
 import (
 	"context"
+	"strconv"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -13,12 +14,38 @@ import (
 // A reorganisation can change a transaction that is already booked. So each tick and each probe checks
 // the last one, and so does the poll that is about to book the next. A change is the anomaly
 // ChainReorganized. Only the user can end its quarantine, because the books are wrong.
+//
+// No ledger can know that it is an old copy. So each start compares it with the wallet, once that can be
+// read, and pauses for swaps that the ledger lacks. A buy needs a read wallet too, so none comes first.
 
 // followChain lets a chain read the ledger's last transactions and its position.
 func (e *Executor) followChain() {
 	if chain, ok := e.Venue.(venue.Chain); ok {
 		// An open buy counts, because the tick that books it may sell at once, with the ticket that it read before.
 		chain.Follow(func() core.ChainState { return e.State.Chain }, func() bool { return e.State.Holds() })
+	}
+}
+
+// ExpectWallet makes the next poll or tick compare the wallet with ticket, which is the resend token of one
+// of the ledger's last ticks.
+func (e *Executor) ExpectWallet(ticket string) { e.startup.ticket = ticket }
+
+// compareWallet sets Unrecorded if the wallet has made swaps that the ledger lacks. It leaves half of the time
+// for reads to a sale, and holds back no order.
+func (e *Executor) compareWallet(ctx context.Context) {
+	s := &e.startup
+	chain, ok := e.Venue.(venue.Chain)
+	if !ok || s.ticket == "" {
+		return
+	}
+	ctx, cancel := e.Clock.WithTimeout(ctx, min(chainProbeTimeout, e.readTimeout()/2))
+	defer cancel()
+	block, ok := chain.UnrecordedSince(ctx, venue.Seen{Ticket: s.ticket, Open: e.State.Open, Exit: e.State.Fallback})
+	if ok {
+		s.ticket = ""
+	}
+	if block > 0 {
+		s.unrecorded = Unrecorded{ID: core.FromBlock + strconv.FormatUint(block, 10)}
 	}
 }
 

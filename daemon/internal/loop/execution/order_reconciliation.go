@@ -47,6 +47,8 @@ type startupReconciliation struct {
 	// intent is the ID of a buy that a previous process left open while flat. The fallback exit
 	// that its outcome authorizes may have been submitted too.
 	intent string
+	// ticket is the argument of ExpectWallet, until the wallet has been compared with it.
+	ticket string
 	comparison
 }
 
@@ -156,6 +158,7 @@ type Reply struct {
 // query queries every unresolved order: the open intent, then a fallback exit that may have been
 // submitted, then the lists that are due. query writes no record.
 func (e *Executor) query(ctx context.Context) (r Reply) {
+	e.compareWallet(ctx)
 	if e.State.Open != nil {
 		r.open = new(e.readOpen(ctx))
 	}
@@ -190,6 +193,7 @@ func (e *Executor) awaitsFallback() bool {
 func (e *Executor) Observe(ctx context.Context) Reply {
 	r := e.query(ctx)
 	r.Account = e.readAccount(ctx)
+	e.compareWallet(ctx)
 	e.balancesFailed = r.Account.Err != ""
 	e.noteCash(&r.Account)
 	stopResting := e.State.Stop() != nil && r.open.Result == core.Pending

@@ -280,8 +280,8 @@ func (e *Executor) adopt(a *core.Adoption) error {
 	return nil
 }
 
-// plainID matches a client order ID that an agent could have made.
-var plainID = regexp.MustCompile(`^[0-9a-f]{32}$`)
+// plainID matches a client order ID that an agent could have made, and the ID for swaps on a chain.
+var plainID = regexp.MustCompile(`^([0-9a-f]{32}|` + core.FromBlock + `\d{1,20})$`)
 
 // Name returns the order's ID for a message. It quotes only the beginning of any other text, because
 // the venue supplies that, and it could contain a credential.

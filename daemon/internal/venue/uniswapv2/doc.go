@@ -45,6 +45,8 @@
 // log of its transfers. Such a transaction may still be mined later, and revert. The ledger keeps
 // its hash, and its gas is booked with the next transaction.
 //
+// A start compares the wallet with the ledger, which may be an old copy: see unrecorded_swaps.go.
+//
 // # Deadline, gas and fills
 //
 // An order's deadline is in whole seconds of the chain's time. An order that could not be mined in
