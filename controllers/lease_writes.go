@@ -51,6 +51,9 @@ func (a *applier) ensureLease(ctx context.Context) (done status.Result) {
 	if a.observed.HasLease() || a.observed.AccountUser != "" || a.notOurs("Lease", desired.ChildName(td.Name)) {
 		return done
 	}
+	if a.observed.LostFirstReports() {
+		return done
+	}
 	account := desired.AccountDigest(td)
 	longest := desired.LeaseDuration(td)
 	if account != "" {

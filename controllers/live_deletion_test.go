@@ -143,6 +143,38 @@ func TestDeletionWaitsForABuyThatWasNotReportedYet(t *testing.T) {
 	w.expectWait(v1alpha1.StateDeleting, plan.ReasonHoldsPosition, 1)
 }
 
+func TestDeletionWaitsIfTheLeaseWentBeforeTheFirstReportWasSeen(t *testing.T) {
+	t.Parallel()
+	for name, recreated := range map[string]bool{"without a Lease": false, "with a new Lease": true} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.neverStarted()
+			lease := w.lease()
+			metav1.SetMetaDataAnnotation(&lease.ObjectMeta, v1alpha1.AnnotationKeyDigest, t.Name())
+			w.must(w.c.Update(w.ctx, lease))
+			w.settle()
+			if commands, _ := w.commands(); commands.ReduceOnly || commands.ClearedLease == "" {
+				t.Fatalf("want a daemon that is free to buy, got %+v", commands)
+			}
+			w.must(w.c.Delete(w.ctx, lease))
+			w.endPod()
+			if recreated {
+				w.pass()
+				if err := w.c.Get(w.ctx, client.ObjectKeyFromObject(lease), lease); !apierrors.IsNotFound(err) {
+					t.Errorf("want no Lease until the status is stored, got %v", err)
+				}
+				w.settle()
+			}
+			w.deleteAgent(metav1.DeletePropagationBackground)
+			if got := w.resource().Status.Position; got == nil || got.Quantity != v1alpha1.QuantityUnknown {
+				t.Errorf("want an unknown position, got %+v", got)
+			}
+			w.reportHolding(w.startPod(), "0", v1alpha1.PhaseRunning)
+			w.expectAgentGone()
+		})
+	}
+}
+
 func TestDeletedHolderIsReconciledAsUsual(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

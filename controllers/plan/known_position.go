@@ -85,6 +85,8 @@ func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionR
 	case r != nil && r.Position.Quantity != "":
 		p = r.Position.DeepCopy()
 		shown = o.quantity(r)
+	case p == nil && o.LostFirstReports():
+		return &v1alpha1.PositionReport{Quantity: v1alpha1.QuantityUnknown}
 	case p == nil:
 		return nil
 	case o.staysFlat():
@@ -101,6 +103,14 @@ func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionR
 		}
 	}
 	return p
+}
+
+// LostFirstReports reports whether the Lease is gone, and with it the only trace of a Live daemon that was free
+// to buy. A new Lease would look like that of an agent that never started, so it waits until the status
+// shows an unknown position.
+func (o *Observed) LostFirstReports() bool {
+	s := &o.TauDaemon.Status
+	return o.Lease == nil && s.Position == nil && showsLiveStart(s)
 }
 
 // quantity returns the quantity that r confirms. A daemon that does not tick can't tell when its stop
