@@ -24,7 +24,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-func tighterStop(s *v1alpha1.TauDaemonSpec) { s.Risk.StopLossBps = new(int32(50)) }
+func tighterStop(s *v1alpha1.TauDaemonSpec) { s.Risk.StopLossBps = new(int32(60)) }
 
 func memoryLimit(limit string) func(*v1alpha1.TauDaemonSpec) {
 	return func(s *v1alpha1.TauDaemonSpec) {

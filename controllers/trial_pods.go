@@ -88,7 +88,7 @@ func (a *applier) daemonTrial(ctx context.Context) (*corev1.Pod, error) {
 	if err != nil {
 		return nil, err
 	}
-	approved, err := a.approvedSpec(ctx)
+	approved, err := a.approvedSpec(ctx, a.observed)
 	if err != nil {
 		return nil, err
 	}
@@ -97,14 +97,14 @@ func (a *applier) daemonTrial(ctx context.Context) (*corev1.Pod, error) {
 
 // approvedSpec returns the spec of the approved template, or nil if that is lost. It asks the API
 // server, because the cache holds no data of ConfigMaps.
-func (a *applier) approvedSpec(ctx context.Context) (*v1alpha1.TauDaemonSpec, error) {
-	approved := a.observed.Approved()
+func (r *TauDaemonReconciler) approvedSpec(ctx context.Context, o *plan.Observed) (*v1alpha1.TauDaemonSpec, error) {
+	approved := o.Approved()
 	if approved == nil {
 		return nil, nil
 	}
 	cm := &corev1.ConfigMap{}
-	key := client.ObjectKey{Namespace: a.observed.TauDaemon.Namespace, Name: approved.ConfigMap}
-	if err := a.Live.Get(ctx, key, cm); client.IgnoreNotFound(err) != nil {
+	key := client.ObjectKey{Namespace: o.TauDaemon.Namespace, Name: approved.ConfigMap}
+	if err := r.Live.Get(ctx, key, cm); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("get ConfigMap %s: %w", key.Name, err)
 	}
 	return desired.RenderedSpec(cm), nil

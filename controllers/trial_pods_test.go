@@ -110,37 +110,34 @@ func (w *world) expectTrialInputs(want ...string) {
 	}
 }
 
-func TestHeldLimitCountsAsEditedUntilItIsForced(t *testing.T) {
+func TestFailedEditCountsAsEditedUntilItIsForced(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.holdsTrials = true
 	w.running(func(s *v1alpha1.TauDaemonSpec) {
-		s.Risk.MaxDrawdownBps = new(int32(5))
 		s.Strategy = &v1alpha1.StrategySpec{HTTP: &v1alpha1.HTTPStrategy{URL: "https://model.test/old"}}
 	})
-	w.edit(tighterStop)
-	w.expectTrialInputs("stopLossBps")
-	w.failTrial("For 3 %, write 300")
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Strategy.HTTP.URL = "https://model.test/new" })
+	w.expectTrialInputs("url", "https://model.test/old")
+	w.failTrial("404 Not Found")
 	w.expectReplaced("held", false)
 	w.expectStalled(v1alpha1.ReasonTrialFailed, "until you correct that")
 
 	w.restartOperator()
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Strategy.HTTP.URL = "https://model.test/new" })
-	w.expectTrialInputs("stopLossBps,url", "https://model.test/old")
-	w.failTrial("For 3 %, write 300")
+	w.edit(tighterStop)
+	w.expectTrialInputs("url", "https://model.test/old")
+	w.failTrial("404 Not Found")
 
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
-	w.settle()
+	w.setSuspend(true)
 	w.endPod()
 	w.settle()
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = false })
-	w.settle()
+	w.setSuspend(false)
 	w.report(w.goodReport(w.startPod()))
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionTrue, v1alpha1.ReasonUpToDate)
 
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Risk.TakeProfitBps = new(int32(900)) })
-	w.expectTrialInputs("takeProfitBps")
+	w.expectTrialInputs("")
 }
 
 func TestRevertLeavesNothingOfAFailedTrial(t *testing.T) {

@@ -142,6 +142,9 @@ const (
 	// AnnotationAcceptLedger names a ledger that may replace the witnessed one without extending it.
 	// Take the value from status.rejectedHead.origin.
 	AnnotationAcceptLedger = "taudaemon.io/accept-ledger"
+	// AnnotationAcceptLimits lists new limits of a Live agent that apply although they look like
+	// percentages, such as "stopLossBps=30,maxDrawdownBps=50".
+	AnnotationAcceptLimits = "taudaemon.io/accept-limits"
 	// AnnotationHoldUpgrades keeps the agent's pod through upgrades of the operator and changes of its
 	// settings. Any value but "" and "false" holds the pod.
 	AnnotationHoldUpgrades = "taudaemon.io/hold-upgrades"

@@ -69,6 +69,7 @@ func onlyCommands(annotations []byte) []byte {
 		Approve      *string `json:"taudaemon.io/approve,omitempty"`
 		Deny         *string `json:"taudaemon.io/deny,omitempty"`
 		AcceptLedger *string `json:"taudaemon.io/accept-ledger,omitempty"`
+		AcceptLimits *string `json:"taudaemon.io/accept-limits,omitempty"`
 		HoldUpgrades *string `json:"taudaemon.io/hold-upgrades,omitempty"`
 	}
 	_ = utiljson.Unmarshal(annotations, &commands) // An API server stores only strings there.

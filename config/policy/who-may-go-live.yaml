@@ -30,7 +30,8 @@ spec:
     message: "changing a Live agent needs permission to update taudaemons/live"
   - expression: >-
       !variables.live ||
-      ['taudaemon.io/verb', 'taudaemon.io/approve', 'taudaemon.io/deny', 'taudaemon.io/accept-ledger'].all(k, !(k in variables.annotationsAfter) ||
+      ['taudaemon.io/verb', 'taudaemon.io/approve', 'taudaemon.io/deny', 'taudaemon.io/accept-ledger',
+      'taudaemon.io/accept-limits'].all(k, !(k in variables.annotationsAfter) ||
       k in variables.annotationsBefore && variables.annotationsBefore[k] == variables.annotationsAfter[k] ||
       k == 'taudaemon.io/verb' && variables.annotationsAfter[k].matches('^[0-9]{1,10} (pause|flatten|halt)( |$)')) &&
       (!oldObject.spec.?suspend.orValue(false) || object.spec.?suspend.orValue(false)) ||

@@ -51,9 +51,6 @@ type TrialChecks struct {
 	EarlierURL string
 	// Candles requires the exchange to serve the strategy's candles.
 	Candles bool
-	// Limits are the edited limits, which must not look like percentages: see
-	// agentspec.EditedLimits.
-	Limits []string
 	// Archive requires a response from the archive.
 	Archive bool
 	// Notifications requires the Secrets of the notifications.
@@ -65,7 +62,7 @@ func (t TrialChecks) addTo(c *corev1.Container) {
 	if !t.Prices {
 		c.Args = append(c.Args, "--skip-prices")
 	}
-	parts := slices.Clone(t.Limits)
+	var parts []string
 	add := func(part string, wanted bool) {
 		if wanted {
 			parts = append(parts, part)

@@ -87,8 +87,8 @@ func TestTrialPodGetsItsChecksInVariables(t *testing.T) {
 		{Prices: true, StrategyIP: "10.0.0.7"}:             "10.0.0.7:8082 program",
 		{Prices: true, StrategyIP: "fd00::7"}:              "[fd00::7]:8082 program",
 
-		{Prices: true, Candles: true, Limits: []string{"stopLossBps"}}: "stopLossBps,candles",
-		{Prices: true, URL: true, EarlierURL: "http://a/$(B)"}:         "url http://a/$$(B)",
+		{Prices: true, Candles: true}:                          "candles",
+		{Prices: true, URL: true, EarlierURL: "http://a/$(B)"}: "url http://a/$$(B)",
 	} {
 		_, pod, _ := trialPods(t, *checks)
 		c := pod.Spec.Containers[0]

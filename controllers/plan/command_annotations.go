@@ -8,7 +8,7 @@ import "github.com/taudaemon/taudaemon/api/v1alpha1"
 // CommandAnnotations lists the annotations that the operator acts on.
 var CommandAnnotations = []string{
 	v1alpha1.AnnotationVerb, v1alpha1.AnnotationApprove, v1alpha1.AnnotationDeny, v1alpha1.AnnotationAcceptLedger,
-	v1alpha1.AnnotationHoldUpgrades,
+	v1alpha1.AnnotationAcceptLimits, v1alpha1.AnnotationHoldUpgrades,
 }
 
 // longestCommand bounds an annotation's value, in bytes. All commands must fit on the Lease.

@@ -265,8 +265,7 @@ func (o *Observed) skipTrial() string {
 // that a tighter stop gets through an outage of anything else.
 //
 // approved is the spec of the approved template, so a mistake still counts when a second edit
-// follows it. If that spec is lost, approved is nil, and an edit counts as one of all limits and
-// candles.
+// follows it. If that spec is lost, approved is nil, and an edit counts as one of all candles.
 func (o *Observed) TrialChecks(approved *v1alpha1.TauDaemonSpec) desired.TrialChecks {
 	wanted := &o.TauDaemon.Spec
 	if approved == nil {
@@ -282,7 +281,6 @@ func (o *Observed) TrialChecks(approved *v1alpha1.TauDaemonSpec) desired.TrialCh
 		Archive:       was.archive != o.Inputs.archive,
 		Notifications: was.notifications != o.Inputs.notifications,
 		Candles:       agentspec.NeedsNewCandles(approved, wanted),
-		Limits:        agentspec.EditedLimits(approved, wanted),
 	}
 	if earlier := agentspec.Strategy(approved).HTTP; checks.URL && earlier != nil {
 		checks.EarlierURL = earlier.URL

@@ -28,6 +28,8 @@ var fieldsWithoutACheck = map[string]string{
 		engine.tau.path engine.tau.protocol engine.tau.runs strategy.http.secretRef.name
 		venue.binance.secretRef.name venue.kraken.secretRef.name venue.uniswapV2.secretRef.name
 		strategy.inbox.secretRef.name`,
+	"the operator checks it for a percentage": `risk.maxDrawdownBps risk.stopLossBps risk.takeProfitAfter.bps
+		risk.takeProfitBps risk.trailingStopBps`,
 	"the daemon's preflight tries it, because a trial signs no request": `venue.binance.environment
 		venue.binance.url venue.kraken.url venue.uniswapV2.account venue.uniswapV2.base venue.uniswapV2.chainID
 		venue.uniswapV2.quote venue.uniswapV2.router venue.uniswapV2.rpcURL`,
@@ -159,22 +161,6 @@ func TestTrialChecksCandlesOnlyIfTheStrategyGetsNewOnes(t *testing.T) {
 		after := configtest.Resource(configtest.Manifest(onCandles, c.before, c.edit))
 		if got := checksOfEdit(o, before, after).Candles; got != c.want {
 			t.Errorf("%q after %q: want %t, got %t", c.edit, c.before, c.want, got)
-		}
-	}
-}
-
-func TestTrialChecksAllLimitsOfAnEditIfTheApprovedSpecIsLost(t *testing.T) {
-	for name, c := range map[string]struct {
-		change func(*plantest.Scene)
-		want   []string
-	}{
-		"an edit":    {editPlacement, []string{"stopLossBps"}},
-		"an upgrade": {upgrade, nil},
-	} {
-		o := observeChange(t, c.change)
-		o.TauDaemon.Spec.Risk = v1alpha1.RiskSpec{StopLossBps: new(int32(3))}
-		if diff := cmp.Diff(c.want, o.TrialChecks(nil).Limits); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 // userAnnotations are the annotations that a user sets on a TauDaemon.
 var userAnnotations = []string{
 	v1alpha1.AnnotationVerb, v1alpha1.AnnotationApprove, v1alpha1.AnnotationDeny,
-	v1alpha1.AnnotationAcceptLedger, v1alpha1.AnnotationHoldUpgrades,
+	v1alpha1.AnnotationAcceptLedger, v1alpha1.AnnotationAcceptLimits, v1alpha1.AnnotationHoldUpgrades,
 }
 
 // AnnotationWarnings returns a warning for each annotation of a TauDaemon that resembles one of ours,

@@ -16,7 +16,47 @@ import (
 
 // This file finds limits that were probably written in percent instead of basis points. taud check
 // warns of them. A Live agent does not trade with one that is new, whether an edit or its first start
-// brings it. The operator and its trial enforce that in a cluster, and package portfolio on a host.
+// brings it. The operator enforces that in a cluster, and package portfolio on a host.
+
+// These are the limits of spec.risk that can sell a position at once if the user writes percent in
+// place of basis points.
+const (
+	StopLossBps     = "stopLossBps"
+	TrailingStopBps = "trailingStopBps"
+	TakeProfitBps   = "takeProfitBps"
+	MaxDrawdownBps  = "maxDrawdownBps"
+	AgedProfitBps   = "takeProfitAfter.bps"
+)
+
+// MostMistypedBps is the highest value of a limit that is taken for a percentage. So a deliberate
+// stop of 1 % applies whatever the fees are.
+const MostMistypedBps = 50
+
+// EditedLimits returns which of the limits above an edit sets to a new value. A limit that the edit
+// removes is not among them. Of takeProfitAfter, only values up to MostMistypedBps count, so that a
+// small value which is already in force does not hold back an edit of another row. A switch to mode
+// Live sets every limit, because none was in force for real money.
+func EditedLimits(before, after *v1alpha1.TauDaemonSpec) (fields []string) {
+	if before.Mode != v1alpha1.ModeLive && after.Mode == v1alpha1.ModeLive {
+		before = &v1alpha1.TauDaemonSpec{}
+	}
+	compare := func(field string, was, is *int32) {
+		if is != nil && !ptr.Equal(was, is) {
+			fields = append(fields, field)
+		}
+	}
+	compare(StopLossBps, before.Risk.StopLossBps, after.Risk.StopLossBps)
+	compare(TrailingStopBps, before.Risk.TrailingStopBps, after.Risk.TrailingStopBps)
+	compare(TakeProfitBps, before.Risk.TakeProfitBps, after.Risk.TakeProfitBps)
+	compare(MaxDrawdownBps, before.Risk.MaxDrawdownBps, after.Risk.MaxDrawdownBps)
+	for _, row := range after.Risk.TakeProfitAfter {
+		sameGain := func(was v1alpha1.AgedProfit) bool { return was.Bps == row.Bps }
+		if row.Bps <= MostMistypedBps && !slices.ContainsFunc(before.Risk.TakeProfitAfter, sameGain) {
+			return append(fields, AgedProfitBps)
+		}
+	}
+	return fields
+}
 
 // Limit is a limit whose value is suspiciously small.
 type Limit struct {
@@ -46,6 +86,24 @@ func (all Limits) Err() error {
 	}
 	return errors.New(strings.Join(all.Warnings(), "; "))
 }
+
+// Settings returns the text with which the user accepts the limits, such as
+// "stopLossBps=30,maxDrawdownBps=50".
+func (all Limits) Settings() string {
+	var settings []string
+	for _, l := range all {
+		settings = append(settings, l.setting())
+	}
+	return strings.Join(settings, ",")
+}
+
+// AcceptedBy reports whether the user's settings list all limits. A setting names its value, so that
+// it lets no later typo through if it stays in a manifest or in a service's command line.
+func (all Limits) AcceptedBy(settings []string) bool {
+	return !slices.ContainsFunc(all, func(l Limit) bool { return !slices.Contains(settings, l.setting()) })
+}
+
+func (l Limit) setting() string { return fmt.Sprintf("%s=%d", l.Field, l.Bps) }
 
 // TinyLimits returns each risk limit below half the cost of a round trip, because trading costs
 // alone can trigger such a limit. It also returns a Live agent's drawdown limit of 50 basis points

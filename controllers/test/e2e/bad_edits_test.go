@@ -80,6 +80,14 @@ func (e *editor) fails(spec, cause string) {
 	e.expectSamePod()
 }
 
+// isInvalid makes an edit that the operator must hold back, and leave the pod and the position as they are.
+func (e *editor) isInvalid(spec, cause string) {
+	e.Helper()
+	e.edit(spec)
+	e.awaitStall(v1alpha1.ReasonInvalidConfig, cause, 150*time.Second)
+	e.expectSamePod()
+}
+
 // reverts undoes an edit, which must end the stall without a restart.
 func (e *editor) reverts(spec string) {
 	e.Helper()
@@ -166,9 +174,9 @@ func TestEveryKindOfBadEditTakesNoDaemonAway(t *testing.T) {
 // limitsInPercent makes two typos that would sell at 99, and then tightens the stop on purpose.
 func limitsInPercent(e *editor) {
 	e.setPrice(99)
-	e.fails("risk: {stopLossBps: 3}", "spec.risk.stopLossBps: 3 is only 0.03 %")
-	e.fails("risk: {maxTradesPerDay: 99}", "spec.risk.stopLossBps: 3 is only 0.03 %")
-	e.fails("risk: {stopLossBps: 300, maxDrawdownBps: 5}", "spec.risk.maxDrawdownBps: 5 is only 0.05 %")
+	e.isInvalid("risk: {stopLossBps: 3}", "spec.risk.stopLossBps: 3 is only 0.03 %")
+	e.isInvalid("risk: {maxTradesPerDay: 99}", "spec.risk.stopLossBps: 3 is only 0.03 %")
+	e.isInvalid("risk: {stopLossBps: 300, maxDrawdownBps: 5}", "spec.risk.maxDrawdownBps: 5 is only 0.05 %")
 	e.await(e.name, "no buys under the old limits", func(td v1alpha1.TauDaemon) bool {
 		return condition(td, v1alpha1.ConditionCanBuy).Reason == "ReduceOnly"
 	})
@@ -178,11 +186,12 @@ func limitsInPercent(e *editor) {
 	e.awaitSale()
 }
 
-// forcedLimit follows the advice in the message of the failed trial.
+// forcedLimit follows the advice in the message of the stall.
 func forcedLimit(e *editor) {
 	e.setPrice(99)
-	e.fails("risk: {stopLossBps: 3, cooldownTicks: 1000}", "set spec.suspend to true")
-	e.skipTrial()
+	const accept = v1alpha1.AnnotationAcceptLimits + "=stopLossBps=3"
+	e.isInvalid("risk: {stopLossBps: 3, cooldownTicks: 1000}", accept)
+	e.kubectl("annotate", "--overwrite", "taudaemon", e.name, accept)
 	e.awaitSale()
 }
 

@@ -92,7 +92,7 @@ func TestTrialIgnoresAMissingSecretOfUnchangedNotifications(t *testing.T) {
 	}
 }
 
-func TestTrialOfALimitInPercentHasTheWordsOfCheck(t *testing.T) {
+func TestCheckShowsThatALimitInPercentIsHeldBack(t *testing.T) {
 	const (
 		tiny = "risk: {stopLossBps: 3, maxDrawdownBps: 50}"
 		live = configtest.Live + "market: ETH/USD\nvenue: {kraken: {secretRef: {name: key}}}\n" +
@@ -114,12 +114,6 @@ func TestTrialOfALimitInPercentHasTheWordsOfCheck(t *testing.T) {
 		"--accept-limits", "stopLossBps=3,maxDrawdownBps=50")
 	if code != 0 || strings.Contains(stdout, "is held back") {
 		t.Errorf("expected the flag to force the edit, found the exit code %d and %s", code, stdout)
-	}
-	for _, field := range []string{"stopLossBps", "maxDrawdownBps"} {
-		t.Setenv(agentspec.EnvTrialChecks, field)
-		if got := trial(t, prices(t), tiny); !strings.Contains(got, field) || !strings.Contains(warnings, got) {
-			t.Errorf("expected the warning about %s among %q, found %q", field, warnings, got)
-		}
 	}
 }
 

@@ -65,9 +65,6 @@ func (t TrialChecks) needsQuorum() bool { return t.Prices || t.has(agentspec.Try
 // checks, it reads the credentials, and compares a Tau binary with the embedded engine.
 func (s *Setup) Trial(ctx context.Context, checks TrialChecks) error {
 	c := s.Config
-	if err := agentspec.MistypedLimits(&c.Resource.Spec, checks.Parts).Err(); err != nil {
-		return err
-	}
 	live, err := newLiveVenue(c, loop.SystemClock())
 	if err != nil {
 		return err

@@ -151,7 +151,7 @@ strategy: {http: {url: "https://model.test"}, candles: Kraken, series: [{name: b
 		{up.URL, up.URL, "candles", "<nil>"},
 		{nobodyListens, up.URL, "candles", "^the candles of ETH/USD at Kraken can't be read"},
 		{up.URL, unknown.URL, "candles", "^the candles of BTCC/USD at Kraken .* the series btc"},
-		{nobodyListens, nobodyListens, "stopLossBps", "<nil>"},
+		{nobodyListens, nobodyListens, "archive", "<nil>"},
 	} {
 		s := &Setup{Config: configtest.New(t, config.Machine{}, configtest.Simulated, spec)}
 		s.Config.Strategy.Candles.URL = c.own

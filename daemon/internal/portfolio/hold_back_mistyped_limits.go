@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/internal/agent"
@@ -15,7 +13,7 @@ import (
 )
 
 // This file holds back an edit that gives a Live agent a limit in percent instead of basis points,
-// as the trial does in a cluster. A holder runs reduce-only with its kept manifest, and a flat
+// as the operator does in a cluster. A holder runs reduce-only with its kept manifest, and a flat
 // agent does not start. An agent's first start counts as an edit of all its limits.
 
 // CheckEditedLimits returns why Run would not apply the edit that has made c, or nil. c is an agent
@@ -61,20 +59,10 @@ func keptIfMistyped(manifests *manifest.Cache, edited *config.Config, m config.M
 	return &agent.Member{Config: agent.Fallback(kept.Config, edited), Fault: fault}
 }
 
-// requireAccepted returns an error unless flag, the value of --accept-limits, lists all limits. The
-// flag names each value, so that it lets no later typo through if it stays in a service's command
-// line.
+// requireAccepted returns an error unless flag, the value of --accept-limits, lists all limits.
 func requireAccepted(limits agentspec.Limits, flag []string) error {
-	var settings []string
-	accepted := true
-	for _, limit := range limits {
-		setting := fmt.Sprintf("%s=%d", limit.Field, limit.Bps)
-		settings = append(settings, setting)
-		accepted = accepted && slices.Contains(flag, setting)
-	}
-	if accepted {
+	if limits.AcceptedBy(flag) {
 		return nil
 	}
-	return fmt.Errorf("%w. If you meant that, use taud run --accept-limits %s",
-		limits.Err(), strings.Join(settings, ","))
+	return fmt.Errorf("%w. If you meant that, use taud run --accept-limits %s", limits.Err(), limits.Settings())
 }

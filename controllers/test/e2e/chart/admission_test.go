@@ -176,6 +176,7 @@ func malformedCommands(d *desk) {
 		{acceptKey, d.agent, d.policy,
 			[]string{origin},
 			[]string{"", "true", origin + "0", origin + "\n", origin[:len(origin)-1]}},
+		{v1alpha1.AnnotationAcceptLimits, d.agent, d.policy, []string{"stopLossBps=30"}, nil},
 		{v1alpha1.AnnotationHoldUpgrades, d.agent, d.policy, []string{"true", "false"}, nil},
 		{switchKey, d.policy, d.agent,
 			[]string{"Pause", "Flatten", "Flatten 1798300800", "Off 0", "Off 1099511627775"},
