@@ -16,7 +16,7 @@ func (a *applier) adminLabels() map[string]string {
 	o := a.observed
 	var kept, declared map[string]string
 	editWaits := o.Wanted == nil || a.plan.Template == nil || a.plan.Template.Digest != o.Wanted.Template.Digest
-	if editWaits && o.Approved() != nil && o.HasLease() {
+	if (editWaits || o.SpecSetAside) && o.Approved() != nil && o.HasLease() {
 		kept = o.Lease.Labels
 	}
 	if o.NotAllowed == nil {

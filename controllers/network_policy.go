@@ -24,7 +24,7 @@ func (a *applier) networkPolicy(ctx context.Context) status.Result {
 	switch {
 	case a.Network.Disabled:
 		return a.remove(ctx, o.NetworkPolicy)
-	case o.Wanted == nil:
+	case o.Wanted == nil, o.SpecSetAside:
 		return status.Result{}
 	}
 	before, err := ofOldPod(ctx, a, o.NetworkPolicy)

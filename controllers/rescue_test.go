@@ -2,7 +2,9 @@ package controllers
 
 import (
 	"testing"
+	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -47,7 +49,6 @@ func TestSwitchToPaperHoldsUpNoRescue(t *testing.T) {
 	w := newWorld(t)
 	w.holding(liveOnKraken)
 	ledger := w.pod().Annotations[desired.AnnotationLedger]
-	fee := w.resource().Spec.Economics.FeeBpsBuy
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModePaper })
 	expectWait := func(when string) {
 		t.Helper()
@@ -61,16 +62,64 @@ func TestSwitchToPaperHoldsUpNoRescue(t *testing.T) {
 	w.upgradeOperator(nextImage)
 	expectWait("it can sell")
 
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = new(int32(1)) })
 	w.holdWithProblems("SellNotPermitted")
-	expectWait("with an edit that is meant for paper")
-
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = fee })
 	w.expectReplaced("it can't sell", true)
 	next := w.set().Spec.Template
 	image := next.Spec.Containers[0].Image
 	if image != nextImage || next.Annotations[desired.AnnotationLedger] != ledger {
 		t.Errorf("expected %s on the ledger %s, found %s with %v", nextImage, ledger, image, next.Annotations)
+	}
+}
+
+func TestSpecThatIsHeldBackHoldsUpNoRescue(t *testing.T) {
+	t.Parallel()
+	for reason, edit := range map[string]func(*v1alpha1.TauDaemonSpec){
+		v1alpha1.ReasonInvalidConfig: func(s *v1alpha1.TauDaemonSpec) { s.Risk.StopLossBps = new(int32(3)) },
+		plan.ReasonNotAllowed:        func(s *v1alpha1.TauDaemonSpec) { s.Pod.PriorityClassName = "not-allowed" },
+		v1alpha1.ReasonChangingMode: func(s *v1alpha1.TauDaemonSpec) {
+			s.Mode = v1alpha1.ModePaper
+			s.Economics.FeeBpsBuy = new(int32(1))
+		},
+	} {
+		t.Run(reason, func(t *testing.T) {
+			w := newWorld(t)
+			w.holding(liveOnKraken)
+			configMap := w.configMap()
+			w.edit(edit)
+			w.upgradeOperator(nextImage)
+			w.expectReplaced("it can sell", false)
+			w.holdWithProblems("SellNotPermitted")
+			w.expectReplaced("it can't sell", true)
+			w.endPod()
+			next := w.startPod()
+			if image := next.Spec.Containers[0].Image; image != nextImage || w.configMap() != configMap {
+				t.Errorf("want %s with %s, got %s with %s", nextImage, configMap, image, w.configMap())
+			}
+			w.holdWithProblems()
+			w.expectReplaced("after the rescue", false)
+			w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, reason)
+			if commands, _ := w.commands(); !commands.ReduceOnly {
+				t.Error("want no buys while the spec is held back")
+			}
+		})
+	}
+}
+
+func TestFullQuotaDelaysARescueOnlyForSomeMinutes(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.holding(liveOnKraken)
+	w.quota(corev1.ResourcePods, "1", "1")
+	w.awaitAdmission(probePod(), true)
+	w.upgradeOperator(nextImage)
+	for _, delay := range []time.Duration{0, 30 * time.Second, time.Minute, 2 * time.Minute} {
+		w.expectReplaced("before the fourth rejection", false)
+		w.later(delay)
+		w.holdWithProblems("SellNotPermitted")
+	}
+	w.expectReplaced("after the fourth rejection", true)
+	if phase := w.resource().Status.Rollout.Phase; phase != v1alpha1.RolloutUpdating {
+		t.Errorf("want a rollout slot, got the phase %q", phase)
 	}
 }
 

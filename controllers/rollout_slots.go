@@ -33,6 +33,10 @@ func (u *rolloutSlots) release(key types.NamespacedName) {
 func (r *TauDaemonReconciler) observeRolloutSlot(ctx context.Context, o *plan.Observed) error {
 	key := client.ObjectKeyFromObject(o.TauDaemon)
 	switch {
+	case o.RescuesInPlace() && !o.Frozen():
+		if o.Rollout().Phase != "" {
+			return nil // it has a slot
+		}
 	case o.RescueLacksProof():
 		r.slots.release(key)
 		all, err := r.rolloutAgents(ctx, holdingUp)

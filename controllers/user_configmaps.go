@@ -91,6 +91,9 @@ func missingConfigMap(field, namespace, name string) error {
 // configMaps creates the ConfigMaps that the pods of the wanted template mount.
 func (a *applier) configMaps(ctx context.Context) status.Result {
 	o := a.observed
+	if o.SpecSetAside {
+		return status.Result{}
+	}
 	done := a.configMap(ctx, o.Wanted.ConfigMap)
 	name := o.Wanted.Template.Script
 	cached := o.ConfigMap(name)

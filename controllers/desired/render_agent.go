@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -114,4 +115,16 @@ func buildConfigMap(
 		WithImmutable(true).
 		WithData(data).
 		WithBinaryData(binary)
+}
+
+// WithImage returns an Agent that differs from the whole template t only in the daemon's image, and takes t
+// over. Its ConfigMap has only a name, because t's ConfigMaps exist already.
+func WithImage(t *Template, namespace, image string) (*Agent, error) {
+	t.Image = image
+	for i, c := range t.Apply.Spec.Containers {
+		if ptr.Deref(c.Name, "") == ContainerName {
+			t.Apply.Spec.Containers[i].WithImage(image)
+		}
+	}
+	return &Agent{ConfigMap: applycore.ConfigMap(t.ConfigMap, namespace), Template: t}, t.setDigest()
 }

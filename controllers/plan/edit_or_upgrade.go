@@ -138,7 +138,7 @@ func (o *Observed) Installing() bool {
 // overtaken reports whether the next edit came while the approved template was being installed. The inputs
 // of the approved template are then unknown, so the spec and its limits count as edited.
 func (o *Observed) overtaken() bool {
-	return o.Installing() && !o.wantedIsApproved()
+	return o.Installing() && !o.wantedIsApproved() && !o.SpecSetAside
 }
 
 // editedFrom returns the inputs to compare with o.Inputs, to find the parts that the user has changed.
@@ -153,7 +153,7 @@ func (o *Observed) editedFrom() Inputs {
 // the current or the next pod lacks that edit. A refused rule waits for an edit too, even if an earlier
 // operator accepted it, because it may not do what its author meant.
 func (o *Observed) limitsWait() bool {
-	if o.RulesRefused {
+	if o.RulesRefused || o.SpecSetAside {
 		return true
 	}
 	installed := o.wantedIsApproved() && !o.outdated()

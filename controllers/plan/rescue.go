@@ -31,6 +31,8 @@ import (
 //
 // An agent whose last update brought the fault needs no proof, so that nothing delays a rollback. There are
 // only as many of those as got a slot.
+//
+// A spec that is held back delays no rescue: see SetSpecAside. rescue_in_place.go covers a full quota.
 
 // RescueConfirmation outlasts the time between two of a daemon's checks of its venue.
 const RescueConfirmation = 40 * time.Second
@@ -100,7 +102,7 @@ func (o *Observed) podStaysDown() bool {
 
 // ObserveStuckSwitch sets o.StuckSwitch. Call ObserveOutages and set o.Memory.Files first.
 //
-// Any other edit rules the rescue out, because that edit was meant for mode Paper, and may loosen a stop.
+// Any other edit was meant for mode Paper, and may loosen a stop. The rescue then needs SetSpecAside.
 func (o *Observed) ObserveStuckSwitch() {
 	if o.TauDaemon.Spec.Mode == v1alpha1.ModeLive || o.Applied == nil || o.cannotGuard() == "" {
 		return
@@ -110,6 +112,31 @@ func (o *Observed) ObserveStuckSwitch() {
 	is := InputsOf(live, &o.Memory.Files)
 	was, recorded := parseInputs(o.record().GetAnnotations()[desired.AnnotationInputs])
 	o.StuckSwitch = recorded && was.spec == is.spec && was.files == is.files
+}
+
+// SpecBlocksRescue reports whether the daemon can't guard its position, and would get the operator's image
+// if the spec were not held back. Call ChooseWanted first.
+func (o *Observed) SpecBlocksRescue(image string) bool {
+	heldBack := o.Wanted == nil || o.NotAllowed != nil || o.changesLedger()
+	newImage := o.Approved() != nil && image != "" && image != o.Applied.Image && o.TauDaemon.Spec.Pod.Image == ""
+	return heldBack && newImage && o.StatefulSet != nil && o.cannotGuard() != ""
+}
+
+// SetSpecAside makes rescue, the approved template with a new image, the wanted one. It is then an ordinary
+// new version, which takes nothing from the spec. The agent stays Stalled, and buys nothing.
+func (o *Observed) SetSpecAside(rescue *desired.Agent) {
+	o.SpecSetAside = true
+	o.Wanted = rescue
+	o.Inputs = o.podInputs()
+}
+
+// finishRescue replaces a pod that can't guard its position and lacks the approved template, although the
+// spec is held back.
+func finishRescue(o *Observed, p *Plan) {
+	outdated := o.Pod != nil && o.Approved() != nil && o.PodDigest() != o.Applied.Digest
+	if outdated && o.cannotGuard() != "" && !o.cannotRun() {
+		replacePod(o, p)
+	}
 }
 
 // NeedsRescue reports whether a new version waits for nothing but its trial.

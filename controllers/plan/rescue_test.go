@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -105,6 +106,50 @@ func TestNewVersionWaitsOnlyForADaemonThatCanGuard(t *testing.T) {
 		c.given(s)
 		if held := plan.Decide(s.Observed()).Held; held == nil || held.Reason != c.want {
 			t.Errorf("%s: want the reason %s, got %+v", c.name, c.want, held)
+		}
+	}
+}
+
+func TestRescueSkipsItsTrialOnlyIfTheNewPodFitsInPlaceOfTheOld(t *testing.T) {
+	const (
+		quota = `pods "trial" is forbidden: exceeded quota: team, `
+		full  = quota + "requested: pods=1, used: pods=3, limited: pods=3"
+	)
+	for name, c := range map[string]struct {
+		rejection string
+		observed  func(*plan.Observed)
+		replaced  bool
+	}{
+		"no pod is left":      {rejection: full, replaced: true},
+		"the quota is lower":  {rejection: quota + "requested: pods=1, used: pods=3, limited: pods=2"},
+		"no quota is at work": {rejection: "violates PodSecurity"},
+		"no memory is left": {replaced: true, rejection: quota + "requested: limits.memory=128Mi,requests.cpu=20m, " +
+			"used: limits.memory=1Gi,requests.cpu=1, limited: limits.memory=1Gi,requests.cpu=1"},
+		"the new pod is larger": {
+			rejection: quota + "requested: limits.memory=129Mi, used: limits.memory=1Gi, limited: limits.memory=1Gi"},
+		"too early":        {full, func(o *plan.Observed) { o.Rollout().Trial.Failures = 3 }, false},
+		"an old rejection": {full, func(o *plan.Observed) { o.Rollout().Trial.RetryTime.Reset() }, false},
+		"no slot":          {full, func(o *plan.Observed) { o.NoSlot = &plan.Cause{} }, false},
+		"a spec set aside": {full, func(o *plan.Observed) { o.SpecSetAside = true }, false},
+	} {
+		s := outdatedHolder(t, "SellNotPermitted")
+		s.Pod.Spec.Containers = []corev1.Container{{Resources: corev1.ResourceRequirements{
+			Limits:   corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("128Mi")},
+			Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("20m")},
+		}}}
+		o := s.Observed()
+		o.Rollout().Trial = v1alpha1.TrialStatus{
+			Digest:      o.Wanted.Template.Digest,
+			Cures:       "SellNotPermitted",
+			Failures:    4,
+			LastFailure: c.rejection,
+			RetryTime:   metav1.NewTime(s.Now),
+		}
+		if c.observed != nil {
+			c.observed(o)
+		}
+		if p := plan.Decide(o); p.Replacing != c.replaced {
+			t.Errorf("%s: want the pod replaced: %t, got %t (%+v)", name, c.replaced, p.Replacing, p.Held)
 		}
 	}
 }

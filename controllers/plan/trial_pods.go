@@ -102,6 +102,9 @@ func decideTrial(o *Observed, p *Plan) *Cause {
 	if !o.needsTrial(p) {
 		return nil
 	}
+	if o.RescuesInPlace() {
+		return o.NoSlot
+	}
 	t := o.StoredTrial()
 	t.Digest = o.Wanted.Template.Digest
 	t.Cures = o.mustCure()
@@ -268,7 +271,7 @@ func (o *Observed) skipTrial() string {
 // follows it. If that spec is lost, approved is nil, and an edit counts as one of all candles.
 func (o *Observed) TrialChecks(approved *v1alpha1.TauDaemonSpec) desired.TrialChecks {
 	wanted := &o.TauDaemon.Spec
-	if approved == nil {
+	if approved == nil || o.SpecSetAside {
 		approved = wanted
 		if o.Edited() {
 			approved = &v1alpha1.TauDaemonSpec{}
