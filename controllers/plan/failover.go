@@ -139,7 +139,9 @@ func tookOver(r *v1alpha1.Report, p *Plan) bool {
 	if r == nil {
 		return false
 	}
-	return r.Phase == v1alpha1.PhaseRunning || r.Reason == string(fault.HaltOrdered) && p.Commands.Halt == ""
+	// The operator's halt comes before the restore, and its report outlasts the command.
+	manual := r.Reason == string(fault.HaltOrdered) && r.HaltedBy() != v1alpha1.HaltByOperator
+	return r.Phase == v1alpha1.PhaseRunning || manual && p.Commands.Halt == ""
 }
 
 // InstanceName returns the name of the agent's StatefulSet and claim.

@@ -164,6 +164,9 @@ func TestLeaseDecidesAboutAStandby(t *testing.T) {
 	halts := reports(v1alpha1.PhaseHalted)
 	ordered := func(o *plan.Observed, _ *plan.Instance) { o.ReportState.Last.Reason = string(fault.HaltOrdered) }
 	moved := func(o *plan.Observed, _ *plan.Instance) { o.ReportState.Report.Reason = string(fault.HaltSuperseded) }
+	lifted := func(o *plan.Observed, _ *plan.Instance) {
+		o.ReportState.Last.Halt = &v1alpha1.HaltReport{By: v1alpha1.HaltByOperator}
+	}
 	keyInUse := func(o *plan.Observed, _ *plan.Instance) { o.APIKey.User = "another" }
 	noPod := func(_ *plan.Observed, i *plan.Instance) { i.Pod = nil }
 	noClaim := func(_ *plan.Observed, i *plan.Instance) { i.Claim = nil }
@@ -177,6 +180,7 @@ func TestLeaseDecidesAboutAStandby(t *testing.T) {
 		"it halts":                   {[]change{halts, epoch(1)}, plan.Failover{Standby: 1}},
 		"the user's halt":            {[]change{halts, ordered}, plan.Failover{Standby: 1, Won: true}},
 		"the operator's halt":        {[]change{halts, ordered, keyInUse}, plan.Failover{Standby: 1}},
+		"that halt was just lifted":  {[]change{halts, ordered, lifted}, plan.Failover{Standby: 1}},
 		"it runs":                    {[]change{reports(v1alpha1.PhaseRunning)}, plan.Failover{Standby: 1, Won: true}},
 		"no kubelet yet":             {[]change{pending}, plan.Failover{Standby: 1}},
 		"no kubelet in time":         {[]change{pending, later}, plan.Failover{Standby: 2, Stop: one}},
