@@ -21,6 +21,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/market/oracle"
 	"github.com/taudaemon/taudaemon/daemon/internal/strategy"
 	"github.com/taudaemon/taudaemon/daemon/internal/venue"
+	"github.com/taudaemon/taudaemon/daemon/internal/venue/kraken"
 	"github.com/taudaemon/taudaemon/daemon/internal/venue/preflight"
 	"github.com/taudaemon/taudaemon/daemon/ledger/archive"
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
@@ -121,6 +122,9 @@ func (s *Setup) attempts(checks TrialChecks, live venue.Venue) (all []trialAttem
 	if checks.needsQuorum() {
 		edited := &watch.EditedSources{Unconfirmed: true} // A mismatch stays if a later attempt gets no bid.
 		all = append(all, func(ctx context.Context) (bool, error) { return s.tryPrices(ctx, bidder, edited) })
+	}
+	if exchange, is := live.(*kraken.Venue); is {
+		exchange.BeGuest()
 	}
 	if live != nil && checks.has(agentspec.TryVenue) {
 		all = append(all, func(ctx context.Context) (bool, error) { return tryVenue(ctx, live, checks.Position) })

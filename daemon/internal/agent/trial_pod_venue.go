@@ -32,12 +32,15 @@ func tryVenue(ctx context.Context, live venue.Venue, position string) (again boo
 		return true, tryWallet(ctx, chain, held)
 	}
 	if prober, is := live.(venue.Prober); is {
-		prober.Probe(ctx, true)
+		account := live.Account(ctx) // A probe would not repeat this request so soon.
+		prober.Probe(ctx, false)
 		switch access := prober.Access(); {
 		case access.Refusal != "": // An exchange locks out a key whose refused requests are repeated.
 			return false, errors.New("the exchange refuses its requests: " + access.Refusal)
 		case access.Outage != "":
 			return true, errors.New("the exchange is unavailable: " + access.Outage)
+		case account.Err != "":
+			return true, errors.New("the account can't be read: " + account.Err)
 		}
 	}
 	return trySell(ctx, live, held)

@@ -56,6 +56,34 @@ func TestBurstOfRejectedNoncesKeepsTheScale(t *testing.T) {
 	}
 }
 
+func TestGuestRaisesTheScaleOnlyIfRejectionsLast(t *testing.T) {
+	for name, c := range map[string]struct {
+		attempts int
+		scale    int
+	}{
+		"overtaken twice":        {attempts: 1, scale: 0},
+		"the key's scale is new": {attempts: 3, scale: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMarket(t, nil)
+			m.venue.BeGuest()
+			m.server.Fail(krakentest.Fault{
+				Method: "BalanceEx", Errors: []string{invalidNonce}, Unexecuted: true, Times: c.attempts + 1,
+			})
+			for range c.attempts {
+				m.venue.Account(m.ctx())
+				m.clock.Advance(3 * time.Second)
+			}
+			if got := m.venue.Account(m.ctx()); got.Err != "" {
+				t.Errorf("want the balances, got %+v", got)
+			}
+			if got := m.venue.driver.client.nonces.scale; got != c.scale {
+				t.Errorf("want the scale %d, got %d", c.scale, got)
+			}
+		})
+	}
+}
+
 func TestSaleOutlastsAnotherProgramsHigherNonce(t *testing.T) {
 	for wait, want := range map[time.Duration]core.Result{
 		29 * time.Second: core.Ambiguous,

@@ -73,6 +73,8 @@ type nonces struct {
 	origin nonceCount
 	// patient is true once a nonce was accepted, or a search has failed.
 	patient bool
+	// guest is true if a running daemon has the key too: see Venue.BeGuest.
+	guest bool
 	// searchAt is when the next search may begin. It is zero while nonces are accepted.
 	searchAt time.Time
 }
@@ -81,6 +83,10 @@ type nonceCount struct {
 	last  int64
 	scale int // an index of nonceScales
 }
+
+// BeGuest tells the venue that a running daemon uses its key, and so can explain a rejected nonce. A
+// higher scale would lock that daemon out for noncePatience. Call it first.
+func (v *Venue) BeGuest() { v.driver.client.nonces.guest = true }
 
 // use begins with the lowest scale again if the API key has changed.
 func (n *nonces) use(key credential.Hidden[string]) {
@@ -131,6 +137,9 @@ func (n *nonces) keepFailing() bool {
 func (n *nonces) raise(now time.Time) (raised, exhausted bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if n.guest && n.searchAt.IsZero() {
+		n.searchAt = now.Add(guestPatience)
+	}
 	if n.patient && n.searchAt.IsZero() {
 		n.searchAt = now.Add(noncePatience)
 	}

@@ -31,6 +31,10 @@ const (
 // used the key.
 const noncePatience = 30 * time.Second
 
+// guestPatience replaces noncePatience for a guest. It ends within the checks of a trial pod, which
+// must also pass on a key that needs a higher scale.
+const guestPatience = 5 * time.Second
+
 // The times of a shared key: see shared_api_key.go.
 const (
 	// readTurn and orderTurn limit how long a request has the key to itself. Orders get longer,
