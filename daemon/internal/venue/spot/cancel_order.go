@@ -131,12 +131,19 @@ func (v *Venue) checkNextOrder(ctx context.Context, stop venue.Order) error {
 
 // confirmTooSmall returns errTooSmall if the exchange objects to an exit's sell that is below the
 // minimums in m, for the reason why. The stop is then the only order that can still sell the coins.
-// The minimums alone do not suffice, because one wrong response would then block the exit.
+// The minimums alone do not suffice, because one wrong response would then block the exit. The stop
+// holds the coins, so NoFunds says nothing about the size, and a second reading of the minimums decides.
 func (v *Venue) confirmTooSmall(ctx context.Context, m *Market, stop venue.Order, why string) error {
 	if stop.Qty >= m.Lot.Step { // Do would submit no smaller sell
 		sell := core.Action{Side: core.Sell, Qty: stop.Qty, Limit: stop.ExitPrice, Reference: stop.ExitPrice}
-		if f := v.validate(ctx, venue.Order{Action: sell}); f == nil || f.Kind == NoFunds {
+		f := v.validate(ctx, venue.Order{Action: sell})
+		if f == nil {
 			return nil
+		}
+		if f.Kind == NoFunds && v.driver.Refresh(ctx, AfterRejection) == nil {
+			if again := v.driver.Market(); again.tooSmall(stop.Qty, stop.ExitPrice) == "" {
+				return nil
+			}
 		}
 	}
 	return fmt.Errorf("%w: it is %s", errTooSmall, why)

@@ -59,8 +59,8 @@
 //   - For an exit, a sell at the stop's limit must pass. A rejection for a minimum or the price
 //     band passes too.
 //   - If the stop's whole quantity is below the current minimums, a sell at the market price must
-//     pass, and only "insufficient funds" does. Otherwise the stop stays, and the daemon reports
-//     PositionTooSmall.
+//     pass. After "insufficient funds", a second reading of the minimums must allow it. Otherwise the
+//     stop stays, and the daemon reports PositionTooSmall.
 //   - The stop stays if a partial exit, or the stop for the rest, is below the current minimums.
 //
 // A cancelled stop that is still listed as open has an unknown status for venue.ListsLag, and is
