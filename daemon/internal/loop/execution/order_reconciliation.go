@@ -173,7 +173,7 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 	}
 	if e.listDue(&r) {
 		r.listed = true
-		r.orders, r.ordersErr = e.listOrders(ctx)
+		r.orders, r.ordersErr = e.listOrders(ctx, &r)
 	}
 	if v, lists := e.listsOpenOrders(); lists && e.strays.waits() {
 		r.openOrders = e.readOpenOrders(ctx, v)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -179,6 +180,56 @@ func TestRestoredLedgerFindsAnOrderThatPrecedesItsFallbackExit(t *testing.T) {
 	must(t, r.Poll(t.Context()))
 	if got := r.Unrecorded().ID; got != core.OrderIDMark+"lost" {
 		t.Errorf(`want a pause for the order "lost", got one for %q`, got)
+	}
+}
+
+// datedVenue lists only the orders since the time that it is asked for.
+type datedVenue struct {
+	rigVenue
+	orders []venue.Listed
+}
+
+func (v datedVenue) OrdersSince(_ context.Context, ms int64) ([]venue.Listed, error) {
+	return slices.DeleteFunc(slices.Clone(v.orders), func(o venue.Listed) bool { return o.MS < ms }), nil
+}
+
+// The ledger was written by a clock that was two hours ahead.
+func TestIncompleteLedgerAllowsForAWrongClock(t *testing.T) {
+	const hour = 3_600_000
+	const lost = core.OrderIDMark + "lost"
+	placed := []string{"buy"}
+	for name, c := range map[string]struct {
+		ledger    replay.Replayer
+		boot      core.Boot
+		stopRests bool
+		want      string
+	}{
+		"a backup":               {ledger: replay.Replayer{Incomplete: true, OrderIDs: placed}, want: lost},
+		"a torn tail":            {ledger: replay.Replayer{OrderIDs: placed}, boot: core.Boot{Torn: 1}, want: lost},
+		"the stop still rests":   {ledger: replay.Replayer{Incomplete: true, OrderIDs: placed}, stopRests: true},
+		"no order to count from": {ledger: replay.Replayer{Incomplete: true}},
+		"the books of a lost ledger": {
+			ledger: replay.Replayer{Incomplete: true, PausedByRecovery: true, OrderIDs: []string{"unsent"}},
+		},
+	} {
+		r := newRig()
+		r.hold()
+		r.State.Fallback = nil
+		if c.stopRests {
+			r.open(core.Sell).Trigger = 90 * fixed.One
+			r.State.Open.Stop.State = core.StopWorking
+		}
+		r.Venue = datedVenue{rigVenue{r}, []venue.Listed{
+			{ID: "buy", MS: 30 * hour}, {ID: lost, MS: 31 * hour}, {ID: core.OrderIDMark + "older", MS: 29 * hour},
+		}}
+		c.ledger.State = *r.State
+		c.ledger.SettledMS = 32 * hour
+		r.Reconcile(&c.ledger, &c.boot)
+		r.now = time.Minute
+		must(t, r.Poll(t.Context()))
+		if got := r.Unrecorded().ID; got != c.want {
+			t.Errorf("%s: want a pause for the order %q, got one for %q", name, c.want, got)
+		}
 	}
 }
 

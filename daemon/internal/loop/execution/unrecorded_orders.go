@@ -39,8 +39,8 @@ import (
 // goes on without it, because no sale may depend on that list. A flat agent waits for it.
 //
 // If the ledger is known to be incomplete, the list is read once it has had time to show every order.
-// A ledger from the archive was written on another machine, whose clock may have differed from this
-// one's. So with a position its list begins a day early, and counts from the newest order that the
+// Such a ledger may have been written on another machine, whose clock differed from this one's. So if
+// a position may have been sold, the list begins a day early, and counts from the newest order that the
 // ledger has.
 //
 // An adopted stop locks coins that a venue counts as ours only once it has been queried. So
@@ -66,6 +66,8 @@ type comparison struct {
 	isNew bool
 	// fromArchive is true if the ledger was restored from its archive.
 	fromArchive bool
+	// earliest is what since becomes unless the exchange stop still rests. It is 0 if since is trusted.
+	earliest int64
 	// listUntil is the time, by Clock.Boot, until which a previous process's order may still appear
 	// in the venue's order list. It is 0 if ordinary, or without an exchange stop unless fromArchive.
 	listUntil time.Duration
@@ -104,11 +106,14 @@ func (e *Executor) beginComparison(r *replay.Replayer, b *core.Boot, incomplete 
 		return
 	}
 	s.fromArchive = b.Restored || r.FromArchive
-	if s.fromArchive && e.Exposed() {
-		s.since = max(s.since-clockError.Milliseconds(), 1)
-	}
 	s.lacked = r.Adopted
 	s.placed = slices.DeleteFunc(slices.Clone(r.OrderIDs), func(id string) bool { return id == s.fallback })
+	// Without its newest order, a ledger would take the sales that it has booked for missing ones. The books of a
+	// lost ledger name at most their open order.
+	knowsNewest := len(s.placed) > 0 && (!r.PausedByRecovery || r.State.Protected())
+	if e.Exposed() && (s.fromArchive || knowsNewest) {
+		s.earliest = max(s.since-clockError.Milliseconds(), 1)
+	}
 	if e.Params.StopStepBps > 0 || r.State.Stop() != nil || s.fromArchive {
 		s.listUntil = max(s.until, e.Clock.Boot()+venue.ListsLag)
 	}
@@ -124,8 +129,11 @@ func (e *Executor) listDue(r *Reply) bool {
 	return !s.ordinary || r.open == nil || r.open.Result.Final() && r.open.Result != core.NotFound
 }
 
-// listOrders reads the venue's list of orders.
-func (e *Executor) listOrders(ctx context.Context) ([]venue.Listed, error) {
+// listOrders reads the venue's list of orders, for the poll with the reply r.
+func (e *Executor) listOrders(ctx context.Context, r *Reply) ([]venue.Listed, error) {
+	if s := &e.startup; s.earliest != 0 && !e.stopRests(r) { // A longer list delays the exit on a busy account.
+		s.since = s.earliest
+	}
 	if s := &e.startup; s.ordinary && e.State.Position.Qty > 0 {
 		s.skipAt = cmp.Or(s.skipAt, e.Clock.Boot()+listPatience)
 		var cancel context.CancelFunc
@@ -189,7 +197,7 @@ func (e *Executor) compareOrders(r *Reply) error {
 	default:
 		s.listed = true
 		s.orders = slices.SortedStableFunc(slices.Values(r.orders), oldestFirst)
-		if s.fromArchive {
+		if s.fromArchive || s.since == s.earliest {
 			s.orders = sinceNewest(s.orders, s.placed)
 		}
 	}
