@@ -42,6 +42,9 @@ type BalanceWatcher interface {
 	// HasRoomToWatch reports whether the rate limit allows a look at the balances and a new stop now, without a gap
 	// in the Routine readings that follow.
 	HasRoomToWatch() bool
+	// BalancesRationed reports whether the exchange refuses readings of the balances for its rate limit. With
+	// LastChance, it is also true if the last reading is over a second old, and no call is left for another.
+	BalancesRationed(u Urgency) bool
 	// UrgentTradesSince is SaleLister.TradesSince for a caller that expects a sale which ends the position. It
 	// may use the calls that the rate limit keeps for an exit, except one for the status of a cancel. With
 	// LastChance, it may use that one too.

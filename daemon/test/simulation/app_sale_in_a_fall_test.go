@@ -52,6 +52,57 @@ func TestSaleInTheAppJustBeforeAFallIsBooked(t *testing.T) {
 	}
 }
 
+// Each start spends calls that the next process does not know of, so Kraken refuses its requests.
+func TestSaleInTheAppIsFoundAfterARefusedRequest(t *testing.T) {
+	for name, c := range map[string]struct {
+		earlierStarts int
+		fallsAfter    time.Duration
+	}{
+		"the list is refused":      {1, 2 * time.Second},
+		"the balances are refused": {3, 6 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			trial := must(parseTrial(withInitFile("kraken KCS stay none foreign;")))
+			playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
+				w.timeUntil(w.stopIsOpen)
+				for range c.earlierStarts {
+					w.playPhase("restart", 0)
+					w.stepFor(3 * time.Second)
+				}
+				w.cancelAndSell(t, w.exchange.books().coins)
+				w.playPhase("restart", 0)
+				w.stepFor(c.fallsAfter)
+				w.price = scale(w.price, -1200) / cent * cent
+				w.stepFor(30 * time.Second)
+				w.expectPauseAfterSale(t)
+			})
+		})
+	}
+}
+
+// The owner has no other coins, so the sale leaves a shortfall.
+func TestSaleInTheAppIsBookedAtASlowExchange(t *testing.T) {
+	for _, c := range []struct{ venue, settings, delay string }{
+		{"kraken KCS", "", "8s"},
+		{"binance BCS", "; risk.exchangeStop=false", "2s"},
+	} {
+		t.Run(c.venue, func(t *testing.T) {
+			trial := must(parseTrial(withInitFile(c.venue+" stay none;") + c.settings))
+			playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
+				w.timeUntil(w.holds)
+				w.stepFor(20 * time.Second)
+				w.delays.set("private+public/before/" + c.delay)
+				w.cancelAndSell(t, w.exchange.books().coins)
+				w.stepFor(110 * time.Second)
+				s := must(replayed(w.ledgerDir()))
+				if got, want := s.Position.Qty+s.Remainder, w.exchange.books().coins; got != want {
+					t.Errorf("want the sale booked, and %s coins left, got %s", want, got)
+				}
+			})
+		})
+	}
+}
+
 // The first part takes more than the owner's coins, so its shortfall is booked before the next part is sold.
 func TestSaleInPartsSparesTheFewCoinsOfTheOwner(t *testing.T) {
 	for _, venue := range []string{"kraken KCS", "binance BCS"} {
@@ -80,18 +131,19 @@ func TestLastPartOfASaleCompletesItLong(t *testing.T) {
 	tier.Long(t)
 	for _, venue := range []string{"kraken KCS", "binance BCS"} {
 		for name, c := range map[string]struct {
-			firstPercent, lastPercent fixed.Value
-			hungRequests              int
+			ownersPercent, firstPercent, lastPercent fixed.Value
+			hungRequests                             int
 		}{
-			"a small last part":   {80, 11, 0},
-			"after hung requests": {50, 50, 4},
+			"a small last part":   {30, 80, 11, 0},
+			"after hung requests": {30, 50, 50, 4},
+			"no first shortfall":  {60, 50, 50, 4},
 		} {
 			t.Run(venue+" "+name, func(t *testing.T) {
 				trial := must(parseTrial(withInitFile(venue+" stay none;") + "; tick.interval=5s"))
 				playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
 					w.timeUntil(w.stopIsOpen)
 					percent := w.exchange.books().coins / 100
-					w.exchange.(app).transfer(w.giveOwner(30*percent), 30*percent)
+					w.exchange.(app).transfer(w.giveOwner(c.ownersPercent*percent), c.ownersPercent*percent)
 					w.stepFor(40 * time.Second)
 					w.cancelAndSell(t, c.firstPercent*percent)
 					w.stepFor(time.Minute)

@@ -38,7 +38,7 @@ func TestStopThatFillsUnseenIsNotFollowedByASaleLong(t *testing.T) {
 // No list shows the fill for an hour. The agent waits, also across a restart, until the user states it.
 func TestStopThatStaysHiddenWaitsForItsResolutionLong(t *testing.T) {
 	tier.Long(t)
-	for _, restarts := range []bool{false, true} {
+	for _, restart := range []string{"none", "crash", "torn tail"} {
 		trial := must(parseTrial(withInitFile("binance BCS stay none foreign;") + "; tick.interval=5s"))
 		playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
 			w.timeUntil(w.stopIsOpen)
@@ -46,16 +46,16 @@ func TestStopThatStaysHiddenWaitsForItsResolutionLong(t *testing.T) {
 			w.stepFor(time.Second)
 			w.price = scale(w.price, -550) / cent * cent
 			w.stepFor(3 * time.Minute)
-			if restarts {
-				w.crash(false)
+			if restart != "none" {
+				w.crash(restart == "torn tail")
 			}
 			w.stepFor(2 * time.Minute)
 			if coins := w.exchange.books().coins; coins < 0 || w.stopIsOpen() {
-				t.Errorf("restart %t: want one sale and no new stop, got %s coins", restarts, coins)
+				t.Errorf("restart %s: want one sale and no new stop, got %s coins", restart, coins)
 			}
 			stop := must(replayed(w.ledgerDir())).Open
 			if stop == nil {
-				t.Errorf("restart %t: want an unresolved stop, got none", restarts)
+				t.Errorf("restart %s: want an unresolved stop, got none", restart)
 				return
 			}
 			w.submitted = append(w.submitted, stop.ID)

@@ -50,6 +50,10 @@ func (e *Executor) BookSales(ctx context.Context, a *core.Account) error {
 	if _, err := e.checkSaleAfterCancel(ctx, a, u); err != nil {
 		return err
 	}
+	// A slow list outlasts the tick's deadline. Without coins to sell, it can delay no exit.
+	if e.VenueLatency().Response > 0 && e.State.TooLittle(a.Base, e.State.LastPrice) {
+		ctx = context.WithoutCancel(ctx)
+	}
 	return e.bookShortfall(ctx, a)
 }
 
@@ -70,16 +74,17 @@ func (e *Executor) bookShortfall(ctx context.Context, a *core.Account) error {
 	if w.gone == 0 || now < w.listAt {
 		return nil
 	}
-	ctx, cancel := e.Clock.WithTimeout(ctx, min(salesTimeout, e.orderTimeout()))
+	ctx, cancel := e.SeriesIfSlow(ctx, min(salesTimeout, e.orderTimeout()))
 	defer cancel()
 	sales, err := e.findSales(ctx, v)
-	w.listAt = e.Clock.Boot() + w.pause
+	took := e.Clock.Boot() - now
+	w.listAt = e.Clock.Boot() + max(w.pause, took) // Slow lists must not starve the stop checks.
 	if !e.awaitsSale() {
 		w.pause = min(2*w.pause, maxListPause)
 	}
 	if err != nil {
 		e.Log.Info("the manual sales could not be listed; retrying", "error", oneLine(err.Error()))
-		w.listAt += 10 * (e.Clock.Boot() - now) // a list that hangs must not starve the stop checks
+		w.listAt += 10 * min(took, salesTimeout) // nor must a list that hangs
 		return nil
 	}
 	w.listAt = max(w.listAt, w.changed+venue.ListsLag)
@@ -124,8 +129,11 @@ func (e *Executor) bookSale(sale *core.Adoption) error {
 // findSales returns the parts of the listed sells that took the position's coins, and are not booked.
 func (e *Executor) findSales(ctx context.Context, v venue.SaleLister) (sales []*core.Adoption, _ error) {
 	trades, err := v.TradesSince(ctx, e.State.Covered)
+	if err != nil {
+		return nil, err
+	}
 	// If the owner has fewer coins than the position, a sale after a cancel leaves a shortfall too.
-	if err != nil || e.completesSaleAfterCancel(ctx, trades) {
+	if completes, err := e.completesSaleAfterCancel(ctx, trades); err != nil || completes {
 		return nil, err
 	}
 	for i, qty := range positionsShares(e.State, trades, e.sales.gone) {
@@ -146,14 +154,27 @@ func (e *Executor) findSales(ctx context.Context, v venue.SaleLister) (sales []*
 }
 
 // completesSaleAfterCancel reports whether the trades complete a sale after a cancel, which then books them. They
-// begin at the last tick that found the position covered, and so may lack a part that is booked already.
-func (e *Executor) completesSaleAfterCancel(ctx context.Context, trades []venue.Trade) bool {
-	if _, wanted := e.SaleCheckAt(); wanted && e.State.Position.Cancel.Booked > 0 {
-		if all, err := e.tradesSinceCancel(ctx); err == nil { // The shortfall must not wait for a second list.
-			trades = all
+// begin at the last tick that found the position covered, and so may lack an earlier part of that sale. Booking
+// their shortfall then would book the last part in two records.
+func (e *Executor) completesSaleAfterCancel(ctx context.Context, trades []venue.Trade) (_ bool, err error) {
+	held := e.State.HeldAtCancel()
+	mayLackAPart := e.State.Position.Cancel.Booked > 0 || soldIn(trades) < held-held/10
+	if _, wanted := e.SaleCheckAt(); wanted && mayLackAPart && e.fellByThePosition(e.State.Position.Qty-e.sales.gone) {
+		if trades, err = e.tradesSinceCancel(ctx); err != nil {
+			return false, err
 		}
 	}
-	return e.matchSales(trades)
+	return e.matchSales(trades), nil
+}
+
+// soldIn returns the quantity of the sells among the trades.
+func soldIn(trades []venue.Trade) (sold fixed.Value) {
+	for _, t := range trades {
+		if t.Side == core.Sell {
+			sold = venue.AddBalances(sold, t.Qty)
+		}
+	}
+	return sold
 }
 
 // positionsShares returns how much of each trade to book against the position. It returns nil unless

@@ -109,6 +109,9 @@ func (e *Executor) Reconciling() string {
 	if orders == "" && e.booksSaleAfterCancel() {
 		return "your sale at the exchange is being booked"
 	}
+	if orders == "" && e.ordersAwaitLook() && !e.cancelled.cashRose {
+		return "the stop order was cancelled, and the rate limit hides whether you have sold"
+	}
 	if orders == "" && e.SellAwaitsList() {
 		return "the balances show a sale that may be yours"
 	}

@@ -20,6 +20,8 @@ import (
 // limit holds back, for at most venue.ListsLag. A sell waits for such a list only if the balances show that the
 // coins have turned into cash, and for at most sellWait.
 //
+// A look that the rate limit has prevented, or whose list has failed, is no evidence: see inconclusive_look.go.
+//
 // A stop that rests can't be made to wait. So it is placed only once the rate limit has room to go on watching, or
 // after roomWait. Until then, only a sell spends calls on a look.
 //
@@ -78,6 +80,9 @@ type cancelWatch struct {
 	cashRose bool
 	// lastChanceAt is when the latest sell got a venue.LastChance, or 0.
 	lastChanceAt time.Duration
+	// fallListed is true once a list has been read since the balance last changed.
+	fallListed bool
+	doubt      doubt
 	// lookAt is the time of the next look. After a request that hung, none is made before mayAskAt.
 	lookAt, mayAskAt time.Duration
 	// listAt is the time of the next list for the same balance, and pause the time between two of them.
@@ -127,6 +132,9 @@ func (e *Executor) noteRoom(u venue.Urgency) {
 // SellAwaitsList reports whether a sell must wait, because the position has probably been sold.
 func (e *Executor) SellAwaitsList() bool {
 	w := &e.cancelled
+	if e.ordersAwaitLook() {
+		return true
+	}
 	if !w.listHeld || !w.cashRose || e.State.Open != nil {
 		return false
 	}
@@ -165,16 +173,18 @@ func (e *Executor) checkSaleAfterCancel(ctx context.Context, a *core.Account, u 
 		e.matchSales(w.listed)
 		w.listed = nil
 	}
+	previousChance := w.lastChanceAt
 	if u == venue.LastChance {
 		w.lastChanceAt = e.Clock.Boot()
-		if v, ok := e.Venue.(venue.BalanceThrottler); ok && v.BalancesHeld() {
+		if v, ok := e.Venue.(venue.BalanceThrottler); ok && v.BalancesHeld() || w.doubt.lasts {
 			a = nil
 		}
 	}
 	e.noteRoom(u)
 	looks := w.found == nil && !e.StopAwaitsRoom() && (a == nil || a.Err == "")
+	var known bool
 	if begun := e.Clock.Boot(); looks && begun >= w.mayAskAt {
-		known := e.lookForSale(ctx, a, u)
+		known = e.lookForSale(ctx, a, u)
 		// Slow requests must not starve the stop checks.
 		took := e.Clock.Boot() - begun
 		w.lookAt = e.Clock.Boot() + 3*took
@@ -184,6 +194,10 @@ func (e *Executor) checkSaleAfterCancel(ctx context.Context, a *core.Account, u 
 		if !known {
 			w.mayAskAt = e.Clock.Boot() + 10*took
 		}
+	}
+	e.noteLook(u, known)
+	if e.ordersAwaitLook() && !w.listHeld { // The sell has not had its chance yet.
+		w.lastChanceAt = previousChance
 	}
 	if w.found == nil {
 		return false, nil
@@ -231,14 +245,14 @@ func (e *Executor) lookForSale(ctx context.Context, a *core.Account, u venue.Urg
 	now := e.Clock.Boot()
 	total := max(a.Total(), 0)
 	w.surplus = max(w.surplus, total-e.State.Position.Qty)
-	held := e.State.HeldAtCancel() // The parts that a shortfall has booked count towards the fall.
-	fell := w.surplus-(total-held) >= held-held/10
+	fell := e.fellByThePosition(total)
 	if before := max(w.account.Total(), 0); total != before {
 		if fell && e.State.AboutThePosition(before-total) && a.Quote > w.account.Quote {
 			w.expectedUntil = now + salePatience
 			w.urgentUntil = now + venue.ListsLag + 2*firstListPause
 		}
 		w.cashRose = fell && a.Quote > w.account.Quote
+		w.fallListed = false
 		w.listAt = now
 		w.pause = firstListPause
 	}
@@ -265,6 +279,7 @@ func (e *Executor) lookForSale(ctx context.Context, a *core.Account, u venue.Urg
 		if err != nil {
 			return false
 		}
+		w.fallListed = true
 		if now < w.expectedUntil {
 			w.pause = firstListPause
 		}
@@ -272,6 +287,13 @@ func (e *Executor) lookForSale(ctx context.Context, a *core.Account, u venue.Urg
 	}
 	w.over = w.found == nil && (now >= w.since+watchTime || a.Server >= w.cancel.LastMS+watchTime.Milliseconds())
 	return true
+}
+
+// fellByThePosition reports whether a total balance is at least nine tenths of the position below its high since the
+// cancel. The parts that a shortfall has booked count towards the fall.
+func (e *Executor) fellByThePosition(total fixed.Value) bool {
+	held := e.State.HeldAtCancel()
+	return e.cancelled.surplus-(total-held) >= held-held/10
 }
 
 // tradesSinceCancel lists the owner's trades since the cancel.
@@ -297,13 +319,7 @@ func (e *Executor) listsSaleSince(ctx context.Context, ms int64, qty fixed.Value
 		return false
 	}
 	trades, _ := v.UrgentTradesSince(ctx, core.Covered{MS: ms, UnlockedMS: ms}, venue.Urgent) // An error lists none.
-	var sold fixed.Value
-	for _, t := range trades {
-		if t.Side == core.Sell {
-			sold = venue.AddBalances(sold, t.Qty)
-		}
-	}
-	if sold < qty {
+	if soldIn(trades) < qty {
 		return false
 	}
 	e.cancelled.listed = trades

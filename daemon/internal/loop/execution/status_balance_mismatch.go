@@ -22,7 +22,7 @@ import (
 //     has reached its trigger, because the owner may also have cancelled it to sell manually. That dispute
 //     ends as soon as the venue lists such a sale. A stop that was accepted and has vanished is disputed at
 //     any bid. If the balances confirm its fill, that dispute has no time limit. It ends when the venue shows the
-//     order, when the balances no longer show the loss, or when the user resolves the order.
+//     order, when the balance is back where it was, or when the user resolves the order.
 
 // buyPatience is how long after its expiry a buy's status may contradict the balances. The owner may
 // have bought or deposited those coins, so the status counts in the end.
@@ -66,9 +66,9 @@ func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus)
 	vanished := status.Result == core.NotFound && (sell.Trigger > 0 || sell.Side == core.Sell && e.accepted == sell.ID)
 	ourCancel := cancelled && sell.Trigger > 0 && !status.External
 	hidden := vanished && sell.Stop.State != core.StopPendingNew
-	// A sell that the ledger lacks may explain the balances: see unrecorded_orders.go. It does not explain a
-	// vanished stop, so an ordinary restart ends no dispute about one.
-	comparing := e.startup.since != 0 && (!hidden || !e.startup.ordinary)
+	// A sell that the ledger lacks may explain the balances: see unrecorded_orders.go. A vanished stop is
+	// disputed until the list has shown such a sell, or a restart would end that dispute.
+	comparing := e.startup.since != 0 && (!hidden || len(e.startup.orders) > 0)
 	if !isExchange || !cancelled && !vanished || ourCancel || comparing {
 		return status
 	}
@@ -79,8 +79,9 @@ func (e *Executor) checkEmptySell(ctx context.Context, status venue.OrderStatus)
 		e.disputeSell(ctx, sell, true, false)
 	}
 	const why = "the balances show a sale that its status lacks"
+	unlimited := hidden && e.disputed.hiddenFill
 	switch {
-	case e.disputed.id != sell.ID, !e.disputed.hiddenFill && e.Clock.Boot()-e.disputed.since > sellPatience:
+	case e.disputed.id != sell.ID, !unlimited && e.Clock.Boot()-e.disputed.since > sellPatience:
 		return status
 	case status.External && e.listsSaleSince(ctx, status.MS, sell.Qty-sell.Qty/50):
 		e.disputed = disputedOrder{}
@@ -106,6 +107,8 @@ func (e *Executor) disputeSell(ctx context.Context, sell *core.Intent, hidden, l
 	c := &e.State.Covered
 	known := a.Err == ""
 	switch {
+	case hidden && e.disputed.id == sell.ID && e.disputed.hiddenFill && !e.showsNoLoss(&a):
+		return // A deposit or a trade of the owner's does not undo the fill.
 	case known && !e.showsFill(&a, c.Surplus) && (!hidden || c.Earlier == 0 || !e.showsFill(&a, c.Earlier)):
 		e.disputed = disputedOrder{}
 		return
@@ -123,6 +126,12 @@ func (e *Executor) showsFill(a *core.Account, surplus fixed.Value) bool {
 	qty := e.State.Open.Qty
 	lost := surplus - a.Total() + e.State.Position.Qty
 	return max(lost-qty, qty-lost) <= qty/50
+}
+
+// showsNoLoss reports whether the balance is known to be about what it was before the open sell vanished.
+func (e *Executor) showsNoLoss(a *core.Account) bool {
+	lost := e.State.Covered.Surplus - a.Total() + e.State.Position.Qty
+	return a.Err == "" && max(lost, -lost) <= e.State.Open.Qty/50
 }
 
 // stopMayHideFill reports whether the exchange stop's status is unknown, and the balances show its fill. A tick

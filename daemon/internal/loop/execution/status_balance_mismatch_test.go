@@ -100,6 +100,42 @@ func TestEmptyBuyStaysOpenWhileItsCoinsHaveArrived(t *testing.T) {
 	}
 }
 
+// The owner has 5 coins, and the stop for the position of 1 has vanished.
+func TestDisputeAboutAHiddenFillEnds(t *testing.T) {
+	for name, c := range map[string]struct {
+		result     core.Result
+		base       fixed.Value
+		balanceErr string
+		open       bool
+	}{
+		"not while nothing changes": {core.NotFound, 5 * fixed.One, "", true},
+		"not with a deposit":        {core.NotFound, 8 * fixed.One, "", true},
+		"not with a withdrawal":     {core.NotFound, 3 * fixed.One, "", true},
+		"not with unknown balances": {core.NotFound, 6 * fixed.One, "down", true},
+		"if the coins are back":     {core.NotFound, 6 * fixed.One, "", false},
+		"if the stop was cancelled": {core.Cancelled, 5 * fixed.One, "down", false},
+	} {
+		r := newRig()
+		v := r.useExchange()
+		v.base = 5 * fixed.One
+		r.State.Covered.Surplus = 5 * fixed.One
+		r.open(core.Sell).Trigger = 90 * fixed.One
+		r.State.Open.Stop.State = core.StopWorking
+		r.status.Result = core.NotFound
+		must(t, r.Poll(t.Context()))
+		r.status = venue.OrderStatus{Result: c.result, External: true}
+		v.base = c.base
+		r.balanceErr = c.balanceErr
+		for range 3 {
+			r.now += time.Minute
+			must(t, r.Poll(t.Context()))
+		}
+		if open := r.State.Open != nil; open != c.open {
+			t.Errorf("%s: want an open stop: %t, got %t", name, c.open, open)
+		}
+	}
+}
+
 func TestBuyIsNotSubmittedBesideAnotherLedgersOrder(t *testing.T) {
 	marked := core.OrderIDMark + strings.Repeat("0", 26)
 	for id, want := range map[string]struct{ requests, unrecorded string }{

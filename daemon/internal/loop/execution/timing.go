@@ -21,7 +21,8 @@ const (
 	// chainProbeTimeout bounds a probe of a chain's node. It may delay a stop check, but a node that is
 	// slower still would delay the sale more.
 	chainProbeTimeout = 10 * time.Second
-	// salesTimeout bounds the venue requests of BookSales, because they may delay an exit.
+	// salesTimeout bounds the venue requests of BookSales, because they may delay an exit. It does not apply if
+	// the exchange is known to respond slowly: see Executor.SeriesIfSlow.
 	salesTimeout = 3 * time.Second
 	// listPatience is how long the list of an ordinary start may delay a sale. It is shorter than
 	// the deadline of a Live tick.

@@ -40,6 +40,12 @@ func (d *driver) HasRoomToWatch() bool {
 	return d.client.shared() || d.client.allows(calls, whileWatching)
 }
 
+// BalancesRationed implements spot.RationedDriver. On a shared key, other markets would use the room that a wait makes.
+func (d *driver) BalancesRationed(u venue.Urgency) bool {
+	lacksCall := !d.client.shared() && !d.client.allows(costOf("BalanceEx"), afterOrder)
+	return d.checkRateLimit() != nil || u == venue.LastChance && lacksCall && !d.within(d.accountAt, freshAge)
+}
+
 // RefreshBalances implements spot.RationedDriver.
 func (d *driver) RefreshBalances(ctx context.Context, u venue.Urgency) {
 	age := watchAge

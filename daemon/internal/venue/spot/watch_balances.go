@@ -25,6 +25,8 @@ type RationedDriver interface {
 	RefreshBalances(ctx context.Context, u venue.Urgency)
 	// HasRoomToWatch is that of venue.BalanceWatcher.
 	HasRoomToWatch() bool
+	// BalancesRationed is that of venue.BalanceWatcher.
+	BalancesRationed(u venue.Urgency) bool
 	// EndedUrgently is Ended with the priority of venue.BalanceWatcher's UrgentTradesSince.
 	EndedUrgently(ctx context.Context, ms int64, u venue.Urgency) ([]OrderReport, error)
 }
@@ -62,6 +64,12 @@ func (v *Venue) WatchPause() time.Duration {
 func (v *Venue) HasRoomToWatch() bool {
 	d, rationed := v.driver.(RationedDriver)
 	return !rationed || d.HasRoomToWatch()
+}
+
+// BalancesRationed implements venue.BalanceWatcher.
+func (v *Venue) BalancesRationed(u venue.Urgency) bool {
+	d, rationed := v.driver.(RationedDriver)
+	return rationed && d.BalancesRationed(u)
 }
 
 // UrgentTradesSince implements venue.BalanceWatcher.
