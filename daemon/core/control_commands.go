@@ -13,7 +13,7 @@ import (
 //	         buys  sells
 //	pause    no    by stops and strategy
 //	flatten  no    now, and keeps running
-//	halt     no    no; the exchange stop stays
+//	halt     no    no; the exchange stop stays, or is placed first
 //	resume   yes
 //
 // Each of the first three begins a new incident, and latches: it lasts across restarts, edits and

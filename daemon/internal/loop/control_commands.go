@@ -122,6 +122,17 @@ func (l *Loop) operatorHalt() error {
 	return halted
 }
 
+// protectAtHalt places a missing exchange stop when the user halts a running agent. The user counts on that
+// order during the halt, and can't know that the halt has come just after a buy. No stop is placed if the
+// daemon has halted itself, because its position may be wrong. Nor is a stop replaced that the user has
+// cancelled, perhaps to sell the coins manually. wasProtected is true if a stop rested when the tick began.
+func (l *Loop) protectAtHalt(ctx context.Context, wasProtected bool) error {
+	if !l.state.Latch.ManualHalt || wasProtected || l.state.Position.Cancel.MS != 0 {
+		return nil
+	}
+	return asHalt(l.Executor.Protect(ctx))
+}
+
 // haltAsRecorded shuts down gracefully after a halt of the user, or of the daemon itself. The position is kept.
 func (l *Loop) haltAsRecorded(ctx context.Context, why string) error {
 	if err := l.shutdown(ctx, "halted: "+why); err != nil {

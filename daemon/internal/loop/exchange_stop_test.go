@@ -480,6 +480,30 @@ func TestHaltAndAShutdownLeaveTheStopWorking(t *testing.T) {
 	})
 }
 
+func TestHaltJustAfterABuyPlacesItsStop(t *testing.T) {
+	g := newGuarded(t, withStop)
+	data := t.TempDir()
+	inbox, err := command.Open(data)
+	g.Must(err)
+	g.Local = inbox
+	g.fault = func(_ string, _ venue.Order, pass func() venue.OrderStatus) venue.OrderStatus {
+		g.fault = nil
+		pass()
+		return venue.OrderStatus{Result: core.Pending} // the buy
+	}
+	g.Start()
+	g.tick()
+	g.expect(g.State().Open != nil && g.stopsAtExchange() == 0, "an open buy")
+
+	halt := request(g.Agent, data, command.Request{Control: controlcmd.Halt, Argument: "review"})
+	haltOrderedBy(t, g.TryTick(1), "review")
+	g.expect(g.stopsAtExchange() == 1 && len(g.Sent) == 2, "the buy and its stop")
+	if text := answered(g.Agent, halt).Text; strings.Contains(text, "No exchange stop") {
+		t.Errorf("expected no warning, found %q", text)
+	}
+	g.CheckReplay()
+}
+
 func TestHaltWarnsOfAMissingExchangeStop(t *testing.T) {
 	for name, cancelled := range map[string]bool{"a working stop": false, "a cancelled stop": true} {
 		t.Run(name, func(t *testing.T) {

@@ -45,10 +45,14 @@ func (l *Loop) tick(ctx context.Context, why tickReason) error {
 	var agreed guard.Consensus
 
 	// 1. Gather order statuses, prices, balances, commands and the Lease's state.
+	wasProtected := l.state.Protected()
 	if err := l.gather(ctx, obs, &agreed, begun, why); err != nil {
 		return err
 	}
 	if l.control.Halt() != "" {
+		if err := l.protectAtHalt(context.WithoutCancel(running), wasProtected); err != nil {
+			return err
+		}
 		return l.haltAsRecorded(ctx, l.control.Halt())
 	}
 	if err := l.chooseEngine(obs); err != nil { //nolint:contextcheck // a Tau process outlives the tick

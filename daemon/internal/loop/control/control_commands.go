@@ -85,14 +85,7 @@ func (h *Handler) confirmStop(v controlcmd.Name, t controlcmd.Transition) (r res
 	switch {
 	case v == controlcmd.Halt:
 		r.Done = true
-		r.Text = fmt.Sprintf("halted after tick %d with %s. It stays halted until you resume",
-			h.State.Tick, h.position())
-		if h.State.Position.Qty > 0 {
-			r.Text += ". Until then the daemon does not sell, even at its stop"
-		}
-		if h.Params.StopStepBps > 0 && h.State.Holds() && !h.State.Protected() {
-			r.Text += ". No exchange stop is confirmed, so check the position at the exchange"
-		}
+		r.Text = h.describeHalt()
 	case v == controlcmd.Pause && t.To.IsHalted():
 		r.Done = true
 		r.Text = "stays halted with " + h.position() + ", so it neither buys nor sells. " +
@@ -102,6 +95,18 @@ func (h *Handler) confirmStop(v controlcmd.Name, t controlcmd.Transition) (r res
 		r.Text = "paused with " + h.position() + ". It buys nothing until you resume"
 	}
 	return r
+}
+
+// describeHalt returns the response to a halt, for the current books.
+func (h *Handler) describeHalt() string {
+	text := fmt.Sprintf("halted after tick %d with %s. It stays halted until you resume", h.State.Tick, h.position())
+	if h.State.Position.Qty > 0 {
+		text += ". Until then the daemon does not sell, even at its stop"
+	}
+	if h.Params.StopStepBps > 0 && h.State.Holds() && !h.State.Protected() {
+		text += ". No exchange stop is confirmed, so check the position at the exchange"
+	}
+	return text
 }
 
 // confirmSkip returns the response to a flatten of several agents that has found this one halted.

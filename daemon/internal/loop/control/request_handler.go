@@ -85,10 +85,13 @@ func (h *Handler) AfterOrder(t Tick) {
 // because that takes a tick.
 func (h *Handler) AfterHalt() {
 	for i := range h.responses {
-		if r := &h.responses[i]; r.releases {
+		switch r := &h.responses[i]; {
+		case r.releases:
 			r.Response = command.Response{
 				Text: "nothing was released, because a halt was ordered before the next tick. Resume again",
 			}
+		case r.request.Control == controlcmd.Halt: // A buy may have filled since, and have got its stop.
+			r.Text = h.describeHalt()
 		}
 	}
 	h.AfterCommit()
