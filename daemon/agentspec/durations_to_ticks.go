@@ -3,6 +3,7 @@ package agentspec
 import (
 	"encoding/json"
 	"math"
+	"strconv"
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -25,10 +26,18 @@ const NoHoldingLimit = math.MaxInt32
 // HoldingLimit is the number of ticks after which a position is sold, or NoHoldingLimit.
 type HoldingLimit int32
 
+// String returns the number of ticks, or the words "no limit".
+func (l HoldingLimit) String() string {
+	if l == NoHoldingLimit {
+		return "no limit"
+	}
+	return strconv.Itoa(int(l))
+}
+
 // MarshalJSON returns the number of ticks, or the words "no limit". It never fails.
 func (l HoldingLimit) MarshalJSON() ([]byte, error) {
 	if l == NoHoldingLimit {
-		return json.Marshal("no limit")
+		return json.Marshal(l.String())
 	}
 	return json.Marshal(int32(l))
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -27,11 +28,23 @@ const UnrecordedEdit = "changed a setting that the ledger does not record"
 
 // Changes returns a clause on what an edit between two boot records did, such as "added rule calm", or "".
 func Changes(before, after *core.Boot) string {
+	if hadDefaultHoldingLimit(before, after) {
+		before = new(*before)
+		before.Params.Risk.MaxPositionTicks = agentspec.NoHoldingLimit
+	}
 	changes := compare(settingsOf(before), settingsOf(after), before.LogicVersion == after.LogicVersion)
 	if changes == nil && before.Version == after.Version && before.Config != after.Config {
 		return UnrecordedEdit
 	}
 	return explain.List(changes)
+}
+
+// hadDefaultHoldingLimit reports whether both records are of a manifest without a holding limit, for which
+// older releases recorded the highest limit that a manifest can set.
+func hadDefaultHoldingLimit(before, after *core.Boot) bool {
+	return before.LogicVersion < after.LogicVersion &&
+		before.Params.Risk.MaxPositionTicks == agentspec.MostHoldingTicks &&
+		after.Params.Risk.MaxPositionTicks == agentspec.NoHoldingLimit
 }
 
 // describeEdit returns sentences on what differs between two boot records, or "".
@@ -148,7 +161,7 @@ func fieldsOf(b *core.Boot) []setting {
 		field("risk.emergencySlippageBps", p.EmergencySlippageBps),
 		field("risk.maxDrawdownBps", p.Risk.MaxDrawdownBps),
 		optional("risk.maxPositionQuantity", maxQuantity),
-		field("risk.maxPositionTicks (or maxHoldingTime, in ticks)", p.Risk.MaxPositionTicks),
+		field("risk.maxPositionTicks (or maxHoldingTime, in ticks)", agentspec.HoldingLimit(p.Risk.MaxPositionTicks)),
 		field("risk.cooldownTicks (or cooldown, in ticks)", p.CooldownTicks),
 		optional("risk.maxTradesPerDay", p.Risk.MaxTradesPerDay),
 		optional("risk.approval.timeout", duration(p.Approval.TimeoutMS)),

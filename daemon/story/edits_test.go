@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
@@ -51,6 +52,28 @@ func TestEditIsNamedByTheManifestsField(t *testing.T) {
 		edit(after)
 		if got := describeEdit(boot(), after); got != want {
 			t.Errorf("want %q, got %q", want, got)
+		}
+	}
+}
+
+func TestAbsentHoldingLimitIsNoNumberAndNoEdit(t *testing.T) {
+	const changed = "changed risk.maxPositionTicks (or maxHoldingTime, in ticks) from "
+	boot := func(logic int, ticks uint64) *core.Boot {
+		return &core.Boot{LogicVersion: logic, Params: core.Params{Risk: guard.RiskLimits{MaxPositionTicks: ticks}}}
+	}
+	for _, c := range []struct {
+		before, after *core.Boot
+		want          string
+	}{
+		{boot(25, 1_000_000), boot(26, agentspec.NoHoldingLimit), ""},
+		{boot(25, 1_000_000), boot(26, 1_000_000), ""},
+		{boot(25, 1_000_000), boot(26, 20), changed + "1000000 to 20"},
+		{boot(25, 20), boot(26, agentspec.NoHoldingLimit), changed + "20 to no limit"},
+		{boot(26, 1_000_000), boot(26, agentspec.NoHoldingLimit), changed + "1000000 to no limit"},
+		{boot(26, agentspec.NoHoldingLimit), boot(26, 20), changed + "no limit to 20"},
+	} {
+		if got := Changes(c.before, c.after); got != c.want {
+			t.Errorf("want %q, got %q", c.want, got)
 		}
 	}
 }

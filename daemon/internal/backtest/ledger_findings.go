@@ -88,7 +88,11 @@ func (f *findings) compareSettings(boot *core.Boot, o *Options) {
 // noteEdit notes the edit between two recorded boots, if there is one.
 func (f *findings) noteEdit(before, after *core.Boot) {
 	if edit := story.Changes(before, after); edit != "" {
-		f.edits = append(f.edits, "at "+second(after.MS)+" an edit "+edit)
+		cause := " an edit "
+		if before.Version != after.Version { // The ledger can't tell a new default from an edit.
+			cause = " an upgrade or an edit "
+		}
+		f.edits = append(f.edits, "at "+second(after.MS)+cause+edit)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -121,7 +122,8 @@ func guards(p *core.Params, f *core.Facts) []Guard {
 		{"risk", f.Risk.OK && f.Risk.NoEntry == "", cmp.Or(f.Risk.Reason, f.Risk.NoEntry), []Value{
 			value("equity", f.Equity),
 			value("drawdown_bps", f.Risk.DrawdownBps), value("max_drawdown_bps", p.Risk.MaxDrawdownBps),
-			value("ticks_held", f.TicksHeld), value("max_position_ticks", p.Risk.MaxPositionTicks),
+			value("ticks_held", f.TicksHeld),
+			value("max_position_ticks", agentspec.HoldingLimit(p.Risk.MaxPositionTicks)),
 		}},
 	}
 }
