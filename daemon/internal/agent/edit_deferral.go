@@ -153,15 +153,15 @@ func (s *settings) keepEarlierSpecs(last *core.Boot, state *core.State) {
 	s.specs = last.Specs
 }
 
-// keepEarlierRules uses the rules of the last boot record if the configured ones are invalid, or
-// if --specs-dir was forgotten.
+// keepEarlierRules uses the rules of the last boot record if the configured ones are invalid or
+// damaged, or if --specs-dir was forgotten.
 func (d *daemon) keepEarlierRules(active settings) settings {
 	c := active.config
 	forgotten := d.checkSpecsDirGiven()
 	if forgotten != nil {
 		active.dropNewSpecs()
 	}
-	active.configDeferred = cmp.Or(c.BadRules, forgotten)
+	active.configDeferred = cmp.Or(c.BadRules, forgotten, d.checkRuleFilesIntact())
 	if active.configDeferred == nil {
 		return active
 	}

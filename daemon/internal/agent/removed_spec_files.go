@@ -2,13 +2,16 @@ package agent
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/agentspec/proof"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
 	"github.com/taudaemon/taudaemon/daemon/internal/sys/logging"
 )
 
@@ -30,6 +33,22 @@ func (d *daemon) checkSpecsDirGiven() error {
 	}
 	return fmt.Errorf("restart with --specs-dir, because the agent last ran with your own files (%s); "+
 		"name their folder to keep them, or an empty folder to remove them", strings.Join(files, ", "))
+}
+
+// checkRuleFilesIntact returns an error if a rule file of the last start is now too damaged to look like a
+// rule. The agent would otherwise take it for an unrelated file, and trade without that limit.
+func (d *daemon) checkRuleFilesIntact() error {
+	if _, pod := d.platform.(inPod); pod || d.noSpecsDir {
+		return nil
+	}
+	for _, name := range ruleFileNames(d.replayed.lastBoot.Params.OwnerRules) {
+		file := filepath.Join(d.Config.Paths.SpecsRoot, name)
+		if text, err := config.ReadTauFile(file); err == nil && !agentspec.ResemblesRule(string(text)) {
+			return fmt.Errorf("%s: expected the rule that the agent last ran with, found no rule; "+
+				"restore the file, or delete it to remove the rule", file)
+		}
+	}
+	return nil
 }
 
 // warnOfRemovedFiles names the rule files and the edited specs of the last start that this run lacks.

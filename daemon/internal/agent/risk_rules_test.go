@@ -124,6 +124,24 @@ func TestForgottenSpecsDirBlocksBuysUntilAFolderIsNamed(t *testing.T) {
 	}
 }
 
+func TestDamagedRuleFileBlocksBuysUntilItIsDeleted(t *testing.T) {
+	t.Parallel()
+	h := newHolder(t)
+	own := t.TempDir()
+	for _, text := range []string{afterABuy, "ibought : sbf := in fi"} {
+		put(t, own, "mine.tau", text)
+		h.readRulesFrom(own)
+		if held, decision, err := h.run(1, func() {}); !held || err != nil {
+			t.Fatalf("expected the position to be kept, found %q and %v", decision, err)
+		}
+	}
+	h.expectOnlyAnExit("mine.tau: expected the rule that the agent last ran with, found no rule")
+	h.readRulesFrom(t.TempDir())
+	if _, _, err := h.run(1, func() {}); err != nil {
+		t.Errorf("without the file: expected a start, found %v", err)
+	}
+}
+
 func TestSpecsDirIsRequiredOnlyForRuleFilesOnAHost(t *testing.T) {
 	for _, c := range []struct {
 		platform platform

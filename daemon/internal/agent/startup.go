@@ -291,7 +291,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		d.notifier.Resume(&d.replayed.State, false) // If the start fails, its message has the position.
 	}
 	recovered := d.replayed.Replayer
-	d.fault = errors.Join(d.fault, d.checkSpecsDirGiven())
+	d.fault = errors.Join(d.fault, d.checkSpecsDirGiven(), d.checkRuleFilesIntact())
 	if err := d.requirePosition(&recovered.State); err != nil {
 		return nil, err
 	}
