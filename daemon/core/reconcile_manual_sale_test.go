@@ -378,6 +378,27 @@ func TestBuyThatTheBalanceCutsBelowTheMinimumLacksFunds(t *testing.T) {
 	}
 }
 
+func TestFallOfTheForeignBalanceTakesTheRemainderFirst(t *testing.T) {
+	for _, c := range []struct{ name, balance, want string }{
+		{"no change", "5.3", "0.3"},
+		{"a deposit", "6", "0.3"},
+		{"a converted remainder", "5", "0"},
+		{"a converted part", "5.2", "0.2"},
+		{"a larger sale", "2", "0"},
+	} {
+		w := newWorld(t, ownStrategy())
+		w.state.Remainder = val("0.3")
+		for _, balance := range []string{"5.3", c.balance} {
+			o := w.observe("100")
+			o.Account.Base = val(balance)
+			w.tick(o)
+		}
+		if got := w.state.Remainder.String(); got != c.want {
+			t.Errorf("%s: want a remainder of %s, got %s", c.name, c.want, got)
+		}
+	}
+}
+
 func TestRemainderIsAddedToTheForeignBalance(t *testing.T) {
 	s := unlocked()
 	s.Foreign.Qty = 5 * one

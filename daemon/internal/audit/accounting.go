@@ -80,15 +80,12 @@ func (a *Auditor) checkPosition(found number) error {
 	return nil
 }
 
-// shrinkRemainder lowers the remainder to the one that a tick states, but not below the account's
-// free coins minus the position.
+// shrinkRemainder lowers the remainder to the one that a tick with known balances states. The remainder
+// is valued at zero, so a smaller one hides no loss. It only leaves more coins to the account's owner.
 func (a *Auditor) shrinkRemainder(t *tickRecord) {
-	account := &t.Obs.Account
-	if t.Books == nil || account.Err != "" {
-		return
+	if t.Books != nil && t.Obs.Account.Err == "" {
+		a.own.Remainder = lower(a.own.Remainder, higher(t.Books.Remainder, zero))
 	}
-	there := higher(account.Base.sub(a.own.Position.Qty), zero)
-	a.own.Remainder = lower(a.own.Remainder, higher(t.Books.Remainder, there))
 }
 
 func (a *Auditor) step(rec *ledger.Record, s *stepRecord) (*books, error) {

@@ -84,7 +84,7 @@ func TestWrongManualSaleFailsTheAudit(t *testing.T) {
 	}
 }
 
-func TestRemainderShrinksOnlyWithTheBalance(t *testing.T) {
+func TestRemainderShrinksOnlyWithKnownBalances(t *testing.T) {
 	record := func(kind ledger.Kind, line string) *ledger.Record {
 		return &ledger.Record{Kind: kind, Line: []byte(line)}
 	}
@@ -92,10 +92,11 @@ func TestRemainderShrinksOnlyWithTheBalance(t *testing.T) {
 		record(ledger.KindCommand, `{"opening":{"remainder":"0.5"}}`),
 		record(ledger.KindTick, `{"obs":{"account":{"base":"0.2"}},"books":{"remainder":"0.2"}}`),
 	}
-	if _, err := run(records); err != nil {
-		t.Fatal(err)
+	for _, balance := range []string{`"base":"0.20"`, `"base":"5.2"`} { // The second includes the owner's coins.
+		if _, err := run(edited(t, records, `"base":"0.2"`, balance)); err != nil {
+			t.Fatal(err)
+		}
 	}
-	expectFailure(t, edited(t, records, `"base":"0.2"`, `"base":"0.3"`), "remainder: expected 0.3, found 0.2")
 	expectFailure(t, edited(t, records, `"base":"0.2"`, `"err":"down"`), "remainder: expected 0.5, found 0.2")
 	expectFailure(t, edited(t, records, `"0.2"`, `"0.6"`), "remainder: expected 0.5, found 0.6")
 }
