@@ -2,6 +2,7 @@ package core
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -78,6 +79,11 @@ func (p *Params) SaleAfterCancel(s *State, id string, sales []Sale) *Adoption {
 		all.Fill = fills[0]
 	} else {
 		all.Fill = mergeFills(Sell, fills)
+	}
+	if slices.ContainsFunc(sales, func(sale Sale) bool { return sale.Estimated }) {
+		all.Estimated = true
+		all.MS = cmp.Or(sales[0].EndMS, sales[0].MS)
+		all.EndMS = cmp.Or(all.EndMS, sales[len(sales)-1].MS)
 	}
 	a := p.SaleAdoption(s, id, all, min(all.Qty, s.Position.Qty))
 	if a != nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/trades"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -98,6 +99,36 @@ func TestSaleInTheAppIsBookedAtASlowExchange(t *testing.T) {
 				if got, want := s.Position.Qty+s.Remainder, w.exchange.books().coins; got != want {
 					t.Errorf("want the sale booked, and %s coins left, got %s", want, got)
 				}
+			})
+		})
+	}
+}
+
+// The exchange hides the sale's cost for longer than the agent waits, and the bid rises meanwhile.
+func TestSaleThatWasBookedAtTheBidIsCorrected(t *testing.T) {
+	for venue, parts := range map[string]fixed.Value{"kraken KCS": 1, "binance BCS": 2} {
+		t.Run(venue, func(t *testing.T) {
+			trial := must(parseTrial(withInitFile(venue + " stay none foreign; nocost=150s")))
+			playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
+				w.timeUntil(w.stopIsOpen)
+				w.stepFor(20 * time.Second)
+				part := w.exchange.books().coins / parts
+				for range parts {
+					w.cancelAndSell(t, part)
+					w.price = scale(w.price, 50) / cent * cent
+					w.stepFor(time.Second)
+				}
+				w.stepFor(140 * time.Second)
+				if !must(replayed(w.ledgerDir())).Latch.ManualSale {
+					t.Fatal("want the sale booked at an estimate, got no sale")
+				}
+				w.stepFor(time.Minute)
+				w.expectPauseAfterSale(t)
+				state := must(replayed(w.ledgerDir()))
+				if rows := must(trades.Read(t.Context(), w.ledgerDir())).Rows; rows[0].Net != state.RealizedPnL {
+					t.Errorf("want a trade with a PnL of %s, got %+v", state.RealizedPnL, rows)
+				}
+				w.trial.faults = nil // The swarm's own check knows of no manual sale.
 			})
 		})
 	}

@@ -148,7 +148,13 @@ func (e *Executor) CorrectCost(ctx context.Context) (corrected bool, _ error) {
 	order := orders[c.tries%len(orders)]
 	ctx, cancel := e.SeriesIfSlow(ctx, costTimeout)
 	defer cancel()
-	fill, known := v.ReportedFill(ctx, venue.Order{ID: order.ID, Action: order.Action, Booked: order.Booked})
+	var fill core.Fill
+	var known bool
+	if sale := order.Action.ManualSale; sale.Estimated {
+		fill, known = e.reportedSale(ctx, sale)
+	} else {
+		fill, known = v.ReportedFill(ctx, venue.Order{ID: order.ID, Action: order.Action, Booked: order.Booked})
+	}
 	c.tries++
 	c.askAt = e.Clock.Boot() + costPause
 	// The balances have contradicted any other quantity, and a mismatch sells the position. So such a status
@@ -166,4 +172,26 @@ func (e *Executor) CorrectCost(ctx context.Context) (corrected bool, _ error) {
 	e.Log.Info("the exchange has reported an order whose cost was estimated",
 		"id", order.ID, "price", fill.Price.String(), "fee", fill.Fee.String())
 	return true, e.Command(&core.Command{Correction: order.Correction(fill)})
+}
+
+// reportedSale returns the true fill of a manual sale that was booked at an estimate. The owner's orders have
+// no client order ID of ours, so only the venue's list shows them.
+func (e *Executor) reportedSale(ctx context.Context, sale core.Sale) (_ core.Fill, known bool) {
+	v, lists := e.Venue.(venue.SaleLister)
+	if !lists {
+		return core.Fill{}, false
+	}
+	trades, _ := v.TradesSince(ctx, core.Covered{MS: sale.MS, UnlockedMS: sale.MS}) // An error lists none.
+	var fills []core.Fill
+	for _, t := range trades {
+		if t.Side != core.Sell || t.EndMS < sale.MS || t.EndMS > sale.EndMS {
+			continue
+		}
+		listed, err := t.Sale(ctx)
+		if err != nil {
+			return core.Fill{}, false
+		}
+		fills = append(fills, listed.Fill)
+	}
+	return sale.Reported(fills)
 }

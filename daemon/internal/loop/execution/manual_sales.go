@@ -209,5 +209,5 @@ func positionsShares(s *core.State, trades []venue.Trade, gone fixed.Value) []fi
 }
 
 func statusOfSale(s core.Sale) venue.OrderStatus {
-	return venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{s.Fill}}
+	return venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{s.Fill}, Estimated: s.Estimated}
 }

@@ -360,7 +360,8 @@ func (e *Executor) matchSales(trades []venue.Trade) bool {
 }
 
 // bookFoundSale books the sells that were found, and reports whether it has. No order may be open. If the venue
-// does not show their cost within salePatience, its bid stands in for their price.
+// does not show their cost within salePatience, its bid stands in for their price until CorrectCost
+// learns it.
 func (e *Executor) bookFoundSale(ctx context.Context) (bool, error) {
 	w := &e.cancelled
 	if !e.booksSaleAfterCancel() { // The stop has filled before its cancel.
@@ -395,7 +396,7 @@ func (e *Executor) estimateSale(ctx context.Context, t venue.Trade) core.Sale {
 	f := core.Fill{Qty: t.Qty, Price: cmp.Or(e.Bid(ctx), e.State.LastPrice)}
 	worth, _ := f.Qty.Mul(f.Price, fixed.Floor) // Booking the fill reports an overflow.
 	f.Fee, _ = worth.Mul(e.watcher().TakerRate(), fixed.Ceil)
-	return core.Sale{MS: t.EndMS, EndMS: t.EndMS, Fill: f}
+	return core.Sale{MS: t.EndMS, EndMS: t.EndMS, Estimated: true, Fill: f}
 }
 
 // listAgain replaces the found sell i by its entry in a new list, which may have its cost by now.
