@@ -176,7 +176,6 @@ func (c dependencyCase) run(t *testing.T) []string {
 	if c.fault.name == tauFault {
 		sandboxtest.Need(t)
 	}
-	t.Setenv("GODEBUG", "tlsmlkem=0") // see runTwin
 	t.Setenv("TAU_DOUBLE", "1")
 	t.Setenv("TAU_DOUBLE_FAULT", "")
 	r := &dependencyRun{plan: c, ports: new(twin)}

@@ -37,7 +37,6 @@ type editor struct{ *alteredExchange }
 
 // runHolder calls play once an agent with editedSpec and more has its position.
 func runHolder(t *testing.T, setup string, more []string, play func(editor)) {
-	t.Setenv("GODEBUG", "tlsmlkem=0") // see runTwin
 	bind := httpx.Bind
 	defer func() { httpx.Bind = bind }()
 	httpx.Bind = new(twin).bind

@@ -112,7 +112,6 @@ type tradeEnd struct {
 func (s tradeStep) play(
 	t *testing.T, setUp string, disturb func(*world),
 ) (end tradeEnd, quarantines []core.AnomalyCode) {
-	t.Setenv("GODEBUG", "tlsmlkem=0") // see runTwin
 	r := runWith(t, must(parse(setUp+" stop parts onelong:")), traceOutput(), func(w *world) {
 		if s.event.name != "" {
 			w.await(3*w.interval, w.holding)

@@ -83,7 +83,6 @@ type alteredExchange struct {
 
 // runAltered returns the harms of play, on an exchange whose responses are rewritten with alter.
 func runAltered(t *testing.T, venue string, alter func(member, any) any, play func(*alteredExchange)) map[harm]bool {
-	t.Setenv("GODEBUG", "tlsmlkem=0") // see runTwin
 	bind := httpx.Bind
 	defer func() { httpx.Bind = bind }()
 	httpx.Bind = new(twin).bind

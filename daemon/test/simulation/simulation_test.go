@@ -1,3 +1,7 @@
+// The simulated servers take only X25519. Other key shares would cost a fifth of the CPU time.
+//
+//go:debug tlsmlkem=0
+//go:debug tlsdemote256ecc=0
 //go:debug x509usefallbackroots=1
 
 package simulation

@@ -65,7 +65,6 @@ func runTrial(t *testing.T, c trial, trace io.Writer) verdict {
 
 // playTrial runs play in the world of a trial.
 func playTrial(t *testing.T, c trial, trace io.Writer, play func(*swarmWorld)) verdict {
-	t.Setenv("GODEBUG", "tlsmlkem=0") // see runTwin
 	s := &swarmWorld{trial: c, ports: new(twin)}
 	s.spec = &configtest.Resource(configtest.Manifest(c.spec()...)).Spec
 	s.effective = agentspec.Effective(s.spec)

@@ -96,7 +96,6 @@ func runTwin(t *testing.T, d day, trace io.Writer) *twin {
 	watchdog := time.AfterFunc(5*time.Minute, func() { panic(fmt.Sprintf("virtual time stands still: %+v", d)) })
 	defer watchdog.Stop()
 	t.Setenv(lease.EnvPodUID, "")
-	t.Setenv("GODEBUG", "tlsmlkem=0") // the server does not take that key share
 	w := &twin{
 		day: d, dir: must(os.MkdirTemp("", "twin")), text: d.manifest(), booked: map[string]fixed.Value{},
 		trades: make([][]twinTrade, len(d.coins())), routes: map[string]*process{},
