@@ -91,7 +91,7 @@ func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backt
 func TestHostileStrategyBreaksNoDisciplineLong(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
-	const ticks = 100_000
+	ticks := tier.Extent(25_000, 100_000)
 	_, dir := traded(t, "hostile.py", ticks, 50*time.Millisecond)
 	seen := invariants.Check(t, dir)
 	if seen.Buys < ticks/1000 || seen.Stops == 0 {

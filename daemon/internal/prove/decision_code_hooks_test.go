@@ -432,7 +432,7 @@ func TestFaultInTheCoordinatorIsRefuted(t *testing.T) {
 				},
 			}, Trapped, tiny},
 	} {
-		if !tier.Runs(t, c.breaks == Freshness) {
+		if !tier.Runs(t, c.breaks == Freshness) || !tier.InQuarter(t, c.fault) {
 			continue
 		}
 		t.Run(c.fault, func(t *testing.T) {

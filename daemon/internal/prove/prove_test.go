@@ -127,6 +127,9 @@ func TestEveryKernelIsProvenUnderEverySettingLong(t *testing.T) {
 		{"a quarantine shorter than the echo", specs.KernelV35,
 			Limits{FailHoldTicks: 4, ClearTicks: 1, CooldownTicks: 0, MaxPositionTicks: 2}},
 	} {
+		if !tier.InQuarter(t, c.name) {
+			continue
+		}
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			r := prove(t, bundled(t, c.kernel), c.limits, Options{Audit: 0.1, Exact: true})

@@ -108,6 +108,7 @@ func TestMonitorRowsNameTheirStreams(t *testing.T) {
 
 func TestKernelThatBurnsOnceGetsAWarningLong(t *testing.T) {
 	tier.Long(t)
+	tier.Full(t)
 	race.Skip(t)
 	t.Parallel()
 	set := withEdit(t, contract.Kernel, "(oburn_event[t]  = oprofit[t])",

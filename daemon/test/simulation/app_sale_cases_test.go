@@ -92,7 +92,9 @@ func TestSaleInTheAppIsFoundWithinFourSecondsLong(t *testing.T) {
 	for _, interval := range []string{"5s", "24h"} {
 		for delay := 0; delay < 130; delay += 3 {
 			trial := fmt.Sprintf("kraken KCS sag none foreign; appsale=resting/%ds/100/4s", delay)
-			expectBookedAppSale(t, withInitFile(trial)+"; tick.interval="+interval)
+			if tier.InQuarter(t, trial+interval) {
+				expectBookedAppSale(t, withInitFile(trial)+"; tick.interval="+interval)
+			}
 		}
 	}
 }

@@ -130,8 +130,8 @@ func TestSpikesOfAnIdleAgentAreSilentLong(t *testing.T) {
 
 func TestCalmDaysAreSilentLong(t *testing.T) {
 	tier.Long(t)
-	from, to := lastingSeeds(t, 0, 8)
-	expectCalmDays(t, from, to, 24*time.Hour)
+	from, to := lastingSeeds(t, 0, tier.Extent[uint64](4, 8))
+	expectCalmDays(t, from, to, tier.Extent(8*time.Hour, 24*time.Hour))
 }
 
 func TestMaintenanceOfTheVenueGetsOneMessageAndOneAllClearLong(t *testing.T) {

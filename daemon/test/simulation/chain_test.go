@@ -343,7 +343,7 @@ func TestFlattenOnAChainSucceedsOnceTheSaleIsMined(t *testing.T) {
 func TestHealthyTradeOnAChainAlarmsNobody(t *testing.T) {
 	from, to := seedRange(t, 50)
 	for seed := from; seed < to; seed++ {
-		if !tier.Runs(t, seed == 0) {
+		if !tier.Runs(t, seed == 0) || !tier.InQuarter(t, fmt.Sprint(seed)) {
 			continue
 		}
 		random := rand.New(rand.NewPCG(seed, 1))

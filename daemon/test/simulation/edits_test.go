@@ -206,7 +206,7 @@ func TestEditOfSomeFields(t *testing.T) {
 // stop.
 func TestEditOfEveryFieldLong(t *testing.T) {
 	tier.Long(t)
-	for _, field := range slices.Sorted(maps.Keys(editValues)) {
+	for _, field := range tier.QuarterOf(t, slices.Sorted(maps.Keys(editValues))) {
 		t.Run(field, func(t *testing.T) { testEdits(t, field) })
 	}
 }

@@ -195,7 +195,7 @@ func refuseEach(t *testing.T, interval, class string, steps []tradeStep, chosen 
 func TestOneRefusedOrderChangesNothing(t *testing.T) {
 	refuseEach(t, "1m", "order", tradeSteps, func(n int, r refusal) bool {
 		inSample := n%70 == 0 || strings.Contains(r.body, "nonce")
-		return tier.Runs(t, inSample) && (inSample || n%7 == 0)
+		return tier.Runs(t, inSample) && (inSample || n%7 == 0) && tier.InQuarter(t, fmt.Sprint(n))
 	})
 }
 

@@ -82,7 +82,7 @@ func TestEveryExitWorksInEveryPhaseOfAnOrder(t *testing.T) {
 			for _, c := range exitCauses {
 				name := phase + "/" + cmp.Or(c.name, c.events)
 				sampled := name == "buy unanswered/flatten" || name == "stop rests/hours"
-				if !tier.Runs(t, sampled) {
+				if !tier.Runs(t, sampled) || !tier.InQuarter(t, at.venue+at.traits+name) {
 					continue
 				}
 				c.traits += " " + at.traits

@@ -158,7 +158,7 @@ func TestPartialExitIsSoldOnceWhateverFailsLong(t *testing.T) {
 		faults = append(faults, fmt.Sprint("diebefore=", record), fmt.Sprint("dieafter=", record))
 	}
 	for _, venue := range []string{"kraken 1m foreign", "binance 1m foreign coinfee"} {
-		for _, fault := range faults {
+		for _, fault := range tier.QuarterOf(t, faults) {
 			s := must(parse(venue + " stop parts: hold wait=50s " + fault + " part=0.5 wait=3m"))
 			if strings.HasPrefix(fault, "disklost") {
 				s.traits = append(s.traits, "archive")

@@ -3,7 +3,6 @@ package simulation
 import (
 	"encoding/json"
 	"net/http"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -106,13 +105,10 @@ func TestHolderIsCalmWhileOneSourceIsMaintained(t *testing.T) {
 	holdThroughMaintenances(t, "minQuorum: 3", 3*time.Hour)
 }
 
-// A day takes this test several seconds, so only make test-full runs the whole week.
+// A day takes this test a minute of CPU, so only make test-full runs the whole week.
 func TestHolderIsCalmThroughDaysOfMaintenancesLong(t *testing.T) {
 	tier.Long(t)
-	length := 24 * time.Hour
-	if os.Getenv("TAUDAEMON_FULL") != "" {
-		length *= 7
-	}
+	length := tier.Extent(4*time.Hour, 7*24*time.Hour)
 	holdThroughMaintenances(t, "minQuorum: 2", length)
 	holdThroughMaintenances(t, "minQuorum: 3", length)
 }

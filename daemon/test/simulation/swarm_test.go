@@ -33,7 +33,11 @@ func TestSwarmWithMoreSeedsLong(t *testing.T) {
 	if *seedsFlag != "" {
 		t.Skip("-seeds replaces the fixed seeds")
 	}
-	tally := runSwarm(t, drawTrial, shortSwarm, longSwarm)
+	from, to := tier.Quarter[uint64](t, shortSwarm, longSwarm)
+	tally := runSwarm(t, drawTrial, from, to)
+	if to-from < longSwarm-shortSwarm {
+		return // The counts below need all seeds.
+	}
 	// A swarm that passes because it judges little, or excuses much, would go unnoticed.
 	for _, p := range properties {
 		// Only trials with a delay, with ordinary conditions or with a sale in the app judge these.

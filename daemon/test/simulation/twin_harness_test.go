@@ -35,6 +35,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/test/fake/binancetest"
 	"github.com/taudaemon/taudaemon/daemon/test/fake/krakentest"
 	"github.com/taudaemon/taudaemon/daemon/test/fake/streamtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 const (
@@ -93,7 +94,8 @@ func dayTime() time.Duration { return time.Since(firstClose) }
 
 // runTwin runs a day. trace may be nil.
 func runTwin(t *testing.T, d day, trace io.Writer) *twin {
-	watchdog := time.AfterFunc(5*time.Minute, func() { panic(fmt.Sprintf("virtual time stands still: %+v", d)) })
+	patience := tier.Extent(10*time.Minute, time.Hour) // A virtual week takes eight minutes of CPU.
+	watchdog := time.AfterFunc(patience, func() { panic(fmt.Sprintf("virtual time stands still: %+v", d)) })
 	defer watchdog.Stop()
 	t.Setenv(lease.EnvPodUID, "")
 	w := &twin{

@@ -1,16 +1,21 @@
 package tier
 
 import (
+	"hash/crc32"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
 // quarterVariable names the quarter to run, from 0 to 3. .ci/run derives it from the commit. Without it a
 // test runs everything, so a new commit does not invalidate Go's test cache.
 const quarterVariable = "TAUDAEMON_QUARTER"
+
+// withRepeatCommand has the tests that will log how to repeat their quarter, so that each does so once.
+var withRepeatCommand sync.Map
 
 // Quarter returns the part of the seeds from first to end, without end, that t runs. That is all of
 // them, except for a Long test in CI, which runs one of four consecutive ranges. A failure then logs the
@@ -42,6 +47,13 @@ func QuarterOf[T any](t testing.TB, cases []T) (own []T) {
 	return own
 }
 
+// InQuarter is [QuarterOf] for cases that nested loops or a map produce. The case's name decides.
+func InQuarter(t testing.TB, name string) bool {
+	t.Helper()
+	n, chosen := quarter(t)
+	return !chosen || int(crc32.ChecksumIEEE([]byte(name))%4) == n
+}
+
 // quarter returns the quarter that t runs, or false if t runs everything.
 func quarter(t testing.TB) (n int, chosen bool) {
 	t.Helper()
@@ -52,6 +64,9 @@ func quarter(t testing.TB) (n int, chosen bool) {
 	n = slices.Index([]string{"0", "1", "2", "3"}, value)
 	if n < 0 {
 		t.Fatalf("%s must be 0 to 3 or empty, got %q", quarterVariable, value)
+	}
+	if _, noted := withRepeatCommand.LoadOrStore(t, true); noted {
+		return n, true
 	}
 	t.Cleanup(func() {
 		if t.Failed() {

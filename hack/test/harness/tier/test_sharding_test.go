@@ -2,6 +2,7 @@ package tier_test
 
 import (
 	"fmt"
+	"strconv"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -33,6 +34,32 @@ func TestQuartersCoverEverySeedAndCaseOnce(t *testing.T) {
 		cases := tier.QuarterOf(named{t, c.test}, []byte("abcdef"))
 		if diff := cmp.Diff(c.want, part{from, to, string(cases)}); diff != "" {
 			t.Errorf("%+v (-want +got):\n%s", c, diff)
+		}
+	}
+}
+
+func TestEachNameIsInOneQuarter(t *testing.T) {
+	t.Setenv("TAUDAEMON_FULL", "")
+	const names = 100
+	runs := map[int]int{}
+	for quarter := range 4 {
+		t.Setenv("TAUDAEMON_QUARTER", strconv.Itoa(quarter))
+		before := len(runs)
+		for name := range names {
+			if !tier.InQuarter(named{t, "TestX"}, strconv.Itoa(name)) {
+				t.Errorf("expected a short test to run the case %d", name)
+			}
+			if tier.InQuarter(named{t, "TestXLong"}, strconv.Itoa(name)) {
+				runs[name]++
+			}
+		}
+		if own := len(runs) - before; own < names/5 {
+			t.Errorf("quarter %d: expected about a quarter of %d cases, found %d", quarter, names, own)
+		}
+	}
+	for name := range names {
+		if runs[name] != 1 {
+			t.Errorf("expected the case %d in one quarter, found it in %d", name, runs[name])
 		}
 	}
 }
