@@ -157,7 +157,8 @@ func ledgerConsistent(v view) metav1.Condition {
 	case w.Unproven():
 		c.Reason = w.Verdict.Reason
 		c.Message = "the operator waits for the daemon's proof that the ledger's newest records continue the " +
-			"earlier ones" + detailsFollow + w.Verdict.Message()
+			"earlier ones. That is normal for a few seconds; if it lasts, check the daemon's log" +
+			detailsFollow + w.Verdict.Message()
 	default:
 		c.Status = metav1.ConditionTrue
 		c.Reason = plan.ReasonWitnessed

@@ -69,7 +69,7 @@ func (j *judgement) expect(path string, expected, found any) {
 
 func (j *judgement) checkAllocation(name string, s *v1alpha1.TauDaemonSpec, a *v1alpha1.Allocation) {
 	if a == nil {
-		j.expect("metadata.name", "a name with an allocation", name)
+		j.expect("metadata.name", "a name with an allocation in its spec.allocations", "the name "+name)
 		return
 	}
 	if s.Market != a.Market {

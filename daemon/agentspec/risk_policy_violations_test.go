@@ -65,7 +65,10 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 		"wide trailing": {edit: func(a *agent) { a.Spec.Risk.TrailingStopBps = new(int32(900)) }},
 		"another name": {
 			edit: func(a *agent) { a.Name = "eth-2" },
-			want: []string{"metadata.name: requires a name with an allocation, but the agent has eth-2"},
+			want: []string{
+				"metadata.name: requires a name with an allocation in its spec.allocations, " +
+					"but the agent has the name eth-2",
+			},
 		},
 		"another market": {
 			edit: func(a *agent) { a.Spec.Market = "SOL/USD" },

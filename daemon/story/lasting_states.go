@@ -194,11 +194,16 @@ func (s *state) allClear() string {
 	case s.kind == StrategyDown:
 		return "The strategy responds again."
 	case s.sale:
-		return "The sale no longer waits for that reason."
+		return "This no longer holds back the sale: " + named(s.code) + "."
 	case s.code == reason.OwnerRule:
 		return "Rule " + s.name + " no longer blocks buys."
 	}
-	return cmp.Or(fault.Of(s.code).AllClear, "The block "+string(s.code)+" has ended.")
+	return cmp.Or(fault.Of(s.code).AllClear, "This no longer blocks buys: "+named(s.code)+".")
+}
+
+// named returns the cause of a code in words, and then the code.
+func named(code fault.Code) string {
+	return explain.WithDetail(cmp.Or(fault.Of(code).Cause, "an earlier reason"), string(code))
 }
 
 func (t *teller) beginStates(tick *core.Tick) error {

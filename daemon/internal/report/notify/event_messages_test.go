@@ -136,7 +136,8 @@ func TestOnTradeGetsOnlyTradesAndBurnsInTheirOrder(t *testing.T) {
 		"Bought: Bought 1 ETH at 2,000 USD for 2,000 USD.",
 		"Sold: Sold 1 ETH at 2,010 USD for 2,010 USD, because the stop-loss was hit. " +
 			"After fees, the trade made 10 USD.",
-		"Burned: Burned 2 USD out of the trade's profit of 10 USD.",
+		"Burned: Burned 2 USD out of the trade's profit of 10 USD. " +
+			"A burn destroys the share that economics.burnShareBps sets.",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("expected %q, found %q", want, got)
