@@ -192,6 +192,7 @@ func forcedLimit(e *editor) {
 	const accept = v1alpha1.AnnotationAcceptLimits + "=stopLossBps=3"
 	e.isInvalid("risk: {stopLossBps: 3, cooldownTicks: 1000}", accept)
 	e.kubectl("annotate", "--overwrite", "taudaemon", e.name, accept)
+	e.await(e.name, "a later daemon", func(td v1alpha1.TauDaemon) bool { return epoch(td) > epoch(e.before) })
 	e.awaitSale()
 }
 
