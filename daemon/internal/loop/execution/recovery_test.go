@@ -208,6 +208,9 @@ func TestIncompleteLedgerAllowsForAWrongClock(t *testing.T) {
 		"a torn tail":            {ledger: replay.Replayer{OrderIDs: placed}, boot: core.Boot{Torn: 1}, want: lost},
 		"the stop still rests":   {ledger: replay.Replayer{Incomplete: true, OrderIDs: placed}, stopRests: true},
 		"no order to count from": {ledger: replay.Replayer{Incomplete: true}},
+		"its one recent order was never sent": {
+			ledger: replay.Replayer{OrderIDs: []string{"unsent"}}, boot: core.Boot{Torn: 1},
+		},
 		"the books of a lost ledger": {
 			ledger: replay.Replayer{Incomplete: true, PausedByRecovery: true, OrderIDs: []string{"unsent"}},
 		},
@@ -227,8 +230,12 @@ func TestIncompleteLedgerAllowsForAWrongClock(t *testing.T) {
 		r.Reconcile(&c.ledger, &c.boot)
 		r.now = time.Minute
 		must(t, r.Poll(t.Context()))
+		must(t, r.Poll(t.Context()))
 		if got := r.Unrecorded().ID; got != c.want {
 			t.Errorf("%s: want a pause for the order %q, got one for %q", name, c.want, got)
+		}
+		if waits := r.Reconciling(); c.want == "" && waits != "" {
+			t.Errorf("%s: want the comparison to end, got a wait for %s", name, waits)
 		}
 	}
 }

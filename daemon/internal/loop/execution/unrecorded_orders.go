@@ -41,7 +41,8 @@ import (
 // If the ledger is known to be incomplete, the list is read once it has had time to show every order.
 // Such a ledger may have been written on another machine, whose clock differed from this one's. So if
 // a position may have been sold, the list begins a day early, and counts from the newest order that the
-// ledger has.
+// ledger has. If the list has none of them, its early orders may be booked already. It is then read again
+// without that day, unless the ledger is from the archive.
 //
 // An adopted stop locks coins that a venue counts as ours only once it has been queried. So
 // reconciliation never ends with the poll that adopts, and no older balance is compared.
@@ -67,7 +68,8 @@ type comparison struct {
 	// fromArchive is true if the ledger was restored from its archive.
 	fromArchive bool
 	// earliest is what since becomes unless the exchange stop still rests. It is 0 if since is trusted.
-	earliest int64
+	// recorded is since as the ledger's clock gives it.
+	earliest, recorded int64
 	// listUntil is the time, by Clock.Boot, until which a previous process's order may still appear
 	// in the venue's order list. It is 0 if ordinary, or without an exchange stop unless fromArchive.
 	listUntil time.Duration
@@ -112,6 +114,7 @@ func (e *Executor) beginComparison(r *replay.Replayer, b *core.Boot, incomplete 
 	// lost ledger name at most their open order.
 	knowsNewest := len(s.placed) > 0 && (!r.PausedByRecovery || r.State.Protected())
 	if e.Exposed() && (s.fromArchive || knowsNewest) {
+		s.recorded = s.since
 		s.earliest = max(s.since-clockError.Milliseconds(), 1)
 	}
 	if e.Params.StopStepBps > 0 || r.State.Stop() != nil || s.fromArchive {
@@ -194,6 +197,10 @@ func (e *Executor) compareOrders(r *Reply) error {
 	case r.ordersErr != nil:
 		s.why = r.ordersErr.Error()
 		return nil //nolint:nilerr // the status shows it, and the next poll lists again
+	case s.since == s.earliest && !s.fromArchive && !slices.ContainsFunc(r.orders, s.wasPlaced):
+		s.since = s.recorded
+		s.earliest = 0
+		return nil
 	default:
 		s.listed = true
 		s.orders = slices.SortedStableFunc(slices.Values(r.orders), oldestFirst)
@@ -211,6 +218,9 @@ func (e *Executor) skipsList(err error) bool {
 	waited := at != 0 && e.Clock.Boot() >= at || errors.Is(err, venue.ErrTooManyOpenOrders)
 	return waited && e.State.Position.Qty > 0 && !e.AnotherAccount()
 }
+
+// wasPlaced reports whether a listed order is one of the ledger's recent orders.
+func (c *comparison) wasPlaced(o venue.Listed) bool { return slices.Contains(c.placed, o.ID) }
 
 // sinceNewest drops from the sorted orders those that are older than the newest order whose ID is
 // in placed.
