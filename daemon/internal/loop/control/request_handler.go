@@ -240,13 +240,18 @@ func (h *Handler) resolve(request command.Request) (err error) {
 	return nil
 }
 
-// AfterCommit sends the queued responses, except to a flatten. Call it once the tick's record is durable.
+// AfterCommit sends the queued responses, except to a flatten that is still in force. Call it once the
+// tick's record is durable.
 func (h *Handler) AfterCommit() {
 	var flattens []response
 	for _, r := range h.responses {
-		if isFlatten(r.request) && !r.transition.Refused {
+		switch {
+		case !isFlatten(r.request) || r.transition.Refused:
+			h.respond(r)
+		case h.State.Latch.Flattened:
 			flattens = append(flattens, r)
-		} else {
+		default: // If its file outlasted that of the later command, a crash would apply it alone, and sell.
+			r.Text = "the ledger shows " + h.position() + ". A later command has replaced the flatten"
 			h.respond(r)
 		}
 	}
