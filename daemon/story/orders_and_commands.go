@@ -140,7 +140,7 @@ func (t *teller) expireRequest(ms int64) {
 func (t *teller) command(c *core.Command, before *earlier) Entry {
 	switch {
 	case c.Control != "":
-		return control(c)
+		return control(c, before)
 	case c.Unrecorded:
 		return Entry{Kind: Order, Code: string(reason.OrderUnrecorded),
 			Message: explain.Sentences(fault.Of(reason.OrderUnrecorded).Cause), Detail: c.OrderID}
@@ -161,11 +161,13 @@ func (t *teller) command(c *core.Command, before *earlier) Entry {
 	return Entry{}
 }
 
-func control(c *core.Command) Entry {
+func control(c *core.Command, before *earlier) Entry {
 	typed := string(c.Control)
 	switch {
 	case c.Control == controlcmd.KeepCoins:
 		typed = "flatten --keep-coins"
+	case c.Control == controlcmd.Resume && c.Incidents == "" && !before.unnamedResumes:
+		typed = "resume, which had no effect"
 	case c.Control == controlcmd.Reduce && c.KeepShare == 0:
 		typed = "reduce, which was refused"
 	case c.Control == controlcmd.Reduce:

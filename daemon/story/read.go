@@ -237,6 +237,8 @@ type earlier struct {
 	remainder      fixed.Value
 	// complete is false if records were missing since those books.
 	complete bool
+	// unnamedResumes is true for an old release, in which a resume worked without naming an incident.
+	unnamedResumes bool
 	// open and fallback are the orders that an outcome can belong to.
 	open     *core.Intent
 	fallback *core.FallbackExit
@@ -250,6 +252,7 @@ func (t *teller) before(rec *records.Record) earlier {
 	return earlier{
 		entries: len(t.story.Entries), held: s.Position.Qty, realized: s.RealizedPnL, remainder: s.Remainder,
 		complete: t.trades.Current() && rec.Pruned == nil, open: s.Open, fallback: s.Fallback, policy: s.Policy,
+		unnamedResumes: rec.Converted(),
 	}
 }
 

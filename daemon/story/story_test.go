@@ -230,6 +230,7 @@ func TestHistoryTellsEachKindOfCommand(t *testing.T) {
 		{Control: controlcmd.Reduce},
 		{Control: controlcmd.Halt, Halt: "maintenance\n12:00:00  Sold"},
 		{Control: controlcmd.Resume, Incidents: "m1,q2"},
+		{Control: controlcmd.Resume},
 		{Halt: "the ledger has forked"},
 		{Unrecorded: true, OrderID: "3f9c"},
 		{Approval: &core.Approval{ID: "a1", ClaimedBy: "ada"}},

@@ -30,6 +30,7 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 			"Pause blocks their buys, and Flatten also sells their positions. The pods keep running, so stops\n" +
 			"still work. The switch stays in force, even across restarts, until you run this command with Off.\n\n" +
 			"The command waits until each agent confirms, and fails with the names of those that have not.\n" +
+			"An agent that is stopped, halted or not yet started can't buy, so it need not confirm Pause or Off.\n" +
 			"It works even while the operator is down.",
 		ValidArgs: []string{
 			string(v1alpha1.KillSwitchPause), string(v1alpha1.KillSwitchFlatten), string(v1alpha1.KillSwitchOff),

@@ -82,7 +82,7 @@ func TestPluginForKubectl(t *testing.T) {
 	says(`"via":"lease"`, "ledger", "show", name, "-o", "json", "--kind", "command")
 	says(",2,", "trades", name, "--csv") // the quantity bought
 
-	says("paused with a position", "pause", name)
+	says("paused with", "pause", name)
 	says("nothing is held", "flatten", name)
 	eventually(t, name, 2*time.Minute, "incident m2", func(td v1alpha1.TauDaemon) bool {
 		return strings.HasPrefix(td.Status.Verb.Incident, "m2")

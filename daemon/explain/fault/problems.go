@@ -350,7 +350,7 @@ var problems = map[Code]Row{
 	NotNotifying: {
 		Consequence: Consequence{Clause: "you may miss notifications"},
 		Cause:       "the agent's requests to a receiver or to the heartbeat's URL fail",
-		Remedy:      "wait if a quota is used up, and otherwise check spec.notifications and its Secrets",
+		Remedy:      "check spec.notifications and its Secrets, unless the cause is a used-up quota",
 		Outage:      SideEffect,
 		Help: "The agent still trades. The status names each [failing " +
 			"receiver](../trading/notifications.md#when-a-receiver-fails).",

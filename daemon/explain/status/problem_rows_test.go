@@ -89,7 +89,7 @@ func TestEachProblemIsTheVerdictOrHasARow(t *testing.T) {
 				"You may miss notifications, because the agent's requests to a receiver or to the heartbeat's " +
 					"URL fail. " +
 					"The position is still sold if the price falls to 97 USD.",
-				"Wait if a quota is used up, and otherwise check spec.notifications and its Secrets",
+				"Check spec.notifications and its Secrets, unless the cause is a used-up quota",
 			},
 		},
 	} {

@@ -126,6 +126,9 @@ func (h *Handler) confirmSkip(t controlcmd.Transition) (r response) {
 
 // position describes what the books hold.
 func (h *Handler) position() string {
+	if h.State.Position.Qty == 0 {
+		return "no position"
+	}
 	return "a position of " + h.units.Quantity(h.State.Position.Qty.String())
 }
 

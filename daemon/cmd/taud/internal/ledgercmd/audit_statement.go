@@ -137,7 +137,7 @@ func describeTerms(t *audit.Terms) []string {
 	u := explain.UnitsOf(t.Market)
 	size := u.Quantity(t.TradeQty)
 	if t.TradeShareBps > 0 {
-		size = explain.Percent(t.TradeShareBps) + " of the cash"
+		size = explain.Percent(t.TradeShareBps) + " of equity"
 	}
 	limits := "no loss limits"
 	if t.PerDay != "" {
