@@ -28,6 +28,8 @@ const (
 	// The boot records of these two versions show the kind of prices only by their Sources. The first has
 	// no Prices, and the second calls recorded prices real.
 	withoutPrices, withWrongPrices = 23, 24
+	// lastWithHoldingCap is the last version that CapsHolding is true for.
+	lastWithHoldingCap = 25
 )
 
 // ErrOtherFormat is wrapped by the error for a record that another release has written in a format that
@@ -105,6 +107,10 @@ func (r *Record) OrderID() string {
 	}
 	return core.OrderID(leaf)
 }
+
+// CapsHolding reports whether the release of a boot record gave a manifest without a holding limit the
+// highest limit that a manifest can set.
+func CapsHolding(b *core.Boot) bool { return b.LogicVersion <= lastWithHoldingCap }
 
 // correctPrices sets the kind of prices in a boot record whose release did not state it correctly.
 func correctPrices(b *core.Boot) {

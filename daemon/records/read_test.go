@@ -116,6 +116,7 @@ func TestReadersReportAChangedByteAsDamage(t *testing.T) {
 	for _, path := range []string{sealed[0], sealed[len(sealed)-1], open[0]} {
 		intact, err := os.ReadFile(path)
 		a.Must(err)
+		a.Must(os.Chmod(path, 0o600))
 		// The window's size at byte 5 of a compressed file changes no record.
 		for _, at := range []int{5, 30, len(intact) / 3, len(intact) / 2, len(intact) - 3} {
 			changed := bytes.Clone(intact)

@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/records"
 )
 
 // This file compares the settings of two boot records, and names them as the manifest does.
@@ -42,7 +43,7 @@ func Changes(before, after *core.Boot) string {
 // hadDefaultHoldingLimit reports whether both records are of a manifest without a holding limit, for which
 // older releases recorded the highest limit that a manifest can set.
 func hadDefaultHoldingLimit(before, after *core.Boot) bool {
-	return before.LogicVersion < after.LogicVersion &&
+	return records.CapsHolding(before) &&
 		before.Params.Risk.MaxPositionTicks == agentspec.MostHoldingTicks &&
 		after.Params.Risk.MaxPositionTicks == agentspec.NoHoldingLimit
 }

@@ -75,6 +75,7 @@ func TestWholeRunReportsADamagedSegment(t *testing.T) {
 	changed, err := os.ReadFile(sealed[1])
 	a.Must(err)
 	changed[len(changed)/2] ^= 1
+	a.Must(os.Chmod(sealed[1], 0o600))
 	a.Must(os.WriteFile(sealed[1], changed, 0o600))
 	p := startedPage(t, a, 20)
 	finishReading(t, p)
