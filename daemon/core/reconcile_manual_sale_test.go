@@ -378,13 +378,14 @@ func TestBuyThatTheBalanceCutsBelowTheMinimumLacksFunds(t *testing.T) {
 	}
 }
 
-func TestFallOfTheForeignBalanceTakesTheRemainderFirst(t *testing.T) {
+func TestSmallFallOfTheForeignBalanceIsDeductedFromTheRemainder(t *testing.T) {
 	for _, c := range []struct{ name, balance, want string }{
 		{"no change", "5.3", "0.3"},
 		{"a deposit", "6", "0.3"},
 		{"a converted remainder", "5", "0"},
 		{"a converted part", "5.2", "0.2"},
-		{"a larger sale", "2", "0"},
+		{"a larger sale", "4.99", "0.3"},
+		{"a sale of nearly everything", "0.1", "0.1"},
 	} {
 		w := newWorld(t, ownStrategy())
 		w.state.Remainder = val("0.3")
