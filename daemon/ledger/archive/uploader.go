@@ -36,7 +36,7 @@ var ErrSuperseded = errors.New("another daemon has continued this ledger's archi
 // ErrOvertaken is an ErrSuperseded by a daemon with the same Lease, as in a failover.
 var ErrOvertaken = fmt.Errorf("%w under the same Lease", ErrSuperseded)
 
-var errNotReached = errors.New("the store has not responded yet")
+var errNotReached = errors.New("the archive's store has not responded yet")
 
 // Status is how far a Writer has come.
 type Status struct {

@@ -175,7 +175,7 @@ func (e *Executor) Submit(observed time.Duration) error {
 	}
 	if err := e.archive(open, observed); err != nil { // no quarantine follows: see below
 		return e.recordStatus(open,
-			venue.OrderStatus{Result: core.Cancelled}.Unsent("a buy must reach the archive first: "+err.Error()), submitted)
+			venue.OrderStatus{Result: core.Cancelled}.Unsent("it must be archived first: "+err.Error()), submitted)
 	}
 	if err := e.strays.err; err != nil && open.Side == core.Buy {
 		return e.recordStatus(open, venue.OrderStatus{Result: core.Cancelled}.Unsent(err.Error()), submitted)

@@ -39,9 +39,11 @@ func TestInconclusiveLookDelaysAnExitOnlyForAWhile(t *testing.T) {
 		want    time.Duration
 	}{
 		"the balances are refused": {5 * fixed.One, core.Account{Err: "refused"}, 25 * time.Second},
-		"the list is refused":      {5 * fixed.One, core.Account{Base: 5 * fixed.One, Quote: fixed.One}, 25 * time.Second},
-		"no coins have left":       {5 * fixed.One, core.Account{Base: 6 * fixed.One, Quote: fixed.One}, 0},
-		"the owner has no coins":   {0, core.Account{Err: "refused"}, 0},
+		"the list is refused": {
+			5 * fixed.One, core.Account{Base: 5 * fixed.One, Quote: fixed.One}, 25 * time.Second,
+		},
+		"no coins have left":     {5 * fixed.One, core.Account{Base: 6 * fixed.One, Quote: fixed.One}, 0},
+		"the owner has no coins": {0, core.Account{Err: "refused"}, 0},
 	} {
 		r := newRig()
 		r.hold()
