@@ -13,15 +13,15 @@ import (
 // terminal, the cluster and the page alike. So the page converts each such time as it encodes its data.
 
 // utcTime matches a time in one of utcLayouts. It also matches a strategy's quoted text, which stays as it is.
-var utcTime = regexp.MustCompile(`“[^”]*”|\b(\d{4}-\d\d-\d\d |\d\d? ` + months + ` )?\d\d:\d\d(:\d\d)? UTC` +
-	`( on \d\d? ` + months + `\b)?`)
+var utcTime = regexp.MustCompile(`“[^”]*”|\b(\d{4}-\d\d-\d\d |\d\d? ` + months + ` (at )?)?` +
+	`\d\d:\d\d(:\d\d)? UTC( on \d\d? ` + months + `\b)?`)
 
 const months = "(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)"
 
 // utcLayouts are the forms in which the daemon's sentences give a time.
 var utcLayouts = []string{
 	"15:04 MST", "15:04:05 MST", "15:04 MST on 2 Jan", "2 Jan 15:04 MST", "2 Jan 15:04:05 MST",
-	"2006-01-02 15:04 MST", "2006-01-02 15:04:05 MST",
+	"2 Jan at 15:04 MST", "2006-01-02 15:04 MST", "2006-01-02 15:04:05 MST",
 }
 
 // encodeLocal returns the data of a page as JSON, with all times of its texts in the zone of now.

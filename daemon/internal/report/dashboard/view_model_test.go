@@ -103,6 +103,7 @@ func TestTimesAreInTheZoneOfTheReader(t *testing.T) {
 		"until 23:30 UTC on 2 Mar":              "until 00:30 CET on 3 Mar",
 		"since 1 Jul 12:47 UTC: no reply":       "since 1 Jul 14:47 CEST: no reply",
 		"before 2 Mar 23:00:05 UTC":             "before 3 Mar 00:00:05 CET",
+		"on 2 Mar at 23:00 UTC":                 "on 3 Mar at 00:00 CET",
 		"until 2025-12-31 23:15 UTC":            "until 2026-01-01 00:15 CET",
 		"from 2025-07-01 10:00:00 UTC":          "from 2025-07-01 12:00:00 CEST",
 		"“ruling at 14:00 UTC” until 14:00 UTC": "“ruling at 14:00 UTC” until 15:00 CET",
