@@ -254,10 +254,13 @@ func TestOnlyTheDaemonsUserMayEnter(t *testing.T) {
 	if info, err := os.Stat(in); err != nil || info.Mode().Perm() != 0o700 {
 		t.Fatalf("%v %v", info.Mode(), err)
 	}
-	// The rest is about requests from root to another user's daemon.
-	if err := os.RemoveAll(in); err != nil {
-		t.Fatal(err)
-	}
+}
+
+// This test is quick, but make test runs without the rights of root that it needs.
+func TestRequestOfRootBelongsToTheDaemonsUserLong(t *testing.T) {
+	tier.Long(t)
+	dir := t.TempDir()
+	in := filepath.Join(dir, folder)
 	if err := os.Chown(dir, 65532, 65532); err != nil {
 		tier.Missing(t, "the right to give a folder to another user: %v", err)
 	}
