@@ -59,10 +59,17 @@ func (o *Observed) APIKeyID() string {
 		return desired.AccountDigest(td)
 	}
 	published := o.Lease != nil && o.Lease.Annotations[v1alpha1.AnnotationKeyDigest] != ""
-	if desired.OnWallet(td) || !published || o.deletedBeforeClearance() {
+	if desired.OnWallet(td) || !published || o.deletedBeforeClearance() || o.lacksFirstPod() {
 		return td.Status.APIKeyID
 	}
 	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(o.Lease.Annotations[v1alpha1.AnnotationKeyDigest])))
+}
+
+// lacksFirstPod reports whether a new agent's pod has gone before the status has its key. That key would
+// allow buys, and the agent's position would be unknown if its Lease went too, as in a deleted namespace.
+func (o *Observed) lacksFirstPod() bool {
+	gone := o.Pod == nil || o.Pod.DeletionTimestamp != nil
+	return gone && o.TauDaemon.Status.APIKeyID == "" && o.TauDaemon.Status.Position == nil && !o.ownsLedger()
 }
 
 // deletedBeforeClearance reports whether the resource was deleted while its daemon waited for its first
