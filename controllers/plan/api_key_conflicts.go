@@ -69,7 +69,7 @@ func (o *Observed) APIKeyID() string {
 // allow buys, and the agent's position would be unknown if its Lease went too, as in a deleted namespace.
 func (o *Observed) lacksFirstPod() bool {
 	gone := o.Pod == nil || o.Pod.DeletionTimestamp != nil
-	return gone && o.TauDaemon.Status.APIKeyID == "" && o.TauDaemon.Status.Position == nil && !o.ownsLedger()
+	return gone && o.TauDaemon.Status.APIKeyID == "" && o.TauDaemon.Status.Position == nil && !o.claimHasLedger()
 }
 
 // deletedBeforeClearance reports whether the resource was deleted while its daemon waited for its first
