@@ -123,6 +123,7 @@ func (b *auditedBucket) expect(path string, code int, want string) {
 // follows "Audit someone else's agent" in docs/trust/audit.md.
 func TestAuditOnARealStoreLong(t *testing.T) {
 	tier.Long(t)
+	tier.OneQuarter(t)
 	t.Parallel()
 	b := newAuditedBucket(t, s3server.SeaweedFS(t))
 	honestAgentPassesTheAudit(t, b)

@@ -25,6 +25,7 @@ import (
 // TestRunProvesOwnSpecsBeforeItsFirstLiveBuyLong runs a real taud, with its prover, against an exchange.
 func TestRunProvesOwnSpecsBeforeItsFirstLiveBuyLong(t *testing.T) {
 	tier.Long(t)
+	tier.OneQuarter(t)
 	race.Skip(t)
 	t.Parallel() // so that the other tests don't queue behind a proof of the lowest priority
 	for _, c := range []struct {

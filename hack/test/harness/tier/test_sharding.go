@@ -54,6 +54,14 @@ func InQuarter(t testing.TB, name string) bool {
 	return !chosen || int(crc32.ChecksumIEEE([]byte(name))%4) == n
 }
 
+// OneQuarter skips a slow test that can't be divided, unless its name is [InQuarter].
+func OneQuarter(t testing.TB) {
+	t.Helper()
+	if !InQuarter(t, t.Name()) {
+		t.Skip("runs in another quarter")
+	}
+}
+
 // quarter returns the quarter that t runs, or false if t runs everything.
 func quarter(t testing.TB) (n int, chosen bool) {
 	t.Helper()
