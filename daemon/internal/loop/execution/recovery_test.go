@@ -240,6 +240,57 @@ func TestIncompleteLedgerAllowsForAWrongClock(t *testing.T) {
 	}
 }
 
+// A replay remembers only recent orders, and a position can be older than those.
+func TestRestoreFromTheArchiveBooksNoOldOrderAgain(t *testing.T) {
+	const hour = 3_600_000
+	const (
+		buy  = core.OrderIDMark + "buy"
+		part = core.OrderIDMark + "part-x"
+		lost = core.OrderIDMark + "lost-x"
+	)
+	sell := func(id string, ms int64) venue.Listed {
+		action := core.Action{Side: core.Sell, Qty: fixed.One / 2, Limit: 99 * fixed.One}
+		return venue.Listed{ID: id, MS: ms, Agent: true, Action: action, State: venue.Executed}
+	}
+	booked := []venue.Listed{{ID: buy, MS: 20 * hour}, sell(part, 21*hour)}
+	for name, c := range map[string]struct {
+		ledger  replay.Replayer
+		listed  []venue.Listed
+		adopted string
+	}{
+		"no recent order":          {ledger: replay.Replayer{LastFilled: part}, listed: booked},
+		"one that was never sent":  {ledger: replay.Replayer{LastFilled: part, OrderIDs: []string{"unsent"}}, listed: booked},
+		"the last fill is unknown": {listed: booked},
+		"a sale is missing": {
+			ledger: replay.Replayer{LastFilled: part}, listed: append(booked, sell(lost, 22*hour)), adopted: lost,
+		},
+		"the last fill is older than the list": {
+			ledger: replay.Replayer{LastFilled: part}, listed: []venue.Listed{sell(lost, 22*hour)}, adopted: lost,
+		},
+	} {
+		r := newRig()
+		r.hold()
+		r.status.Result = core.NotFound
+		r.Venue = datedVenue{rigVenue{r}, c.listed}
+		adopted := ""
+		r.Command = func(c *core.Command) error {
+			adopted = c.Adopt.ID
+			*r.State = core.ApplyCommand(*r.State, c)
+			return nil
+		}
+		c.ledger.State = *r.State
+		c.ledger.SettledMS = 32 * hour
+		r.Reconcile(&c.ledger, &core.Boot{Restored: true})
+		r.now = time.Minute
+		for i := 0; i < 3 && adopted == ""; i++ {
+			must(t, r.Poll(t.Context()))
+		}
+		if pause := r.Unrecorded().ID; adopted != c.adopted || pause != "" {
+			t.Errorf("%s: want to adopt %q without a pause, got %q and a pause for %q", name, c.adopted, adopted, pause)
+		}
+	}
+}
+
 func TestReconciliationAfterAManualResolution(t *testing.T) {
 	id := strings.Repeat("a", 32)
 	sell := func(r *rig) { r.open(core.Sell) }

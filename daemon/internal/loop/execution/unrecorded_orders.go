@@ -42,7 +42,8 @@ import (
 // Such a ledger may have been written on another machine, whose clock differed from this one's. So if
 // a position may have been sold, the list begins a day early, and counts from the newest order that the
 // ledger has. If the list has none of them, its early orders may be booked already. It is then read again
-// without that day, unless the ledger is from the archive.
+// without that day. A ledger from the archive also counts from its last fill, however old that is. If the list
+// lacks even that order, no fill in it is booked, so the day stays.
 //
 // An adopted stop locks coins that a venue counts as ours only once it has been queried. So
 // reconciliation never ends with the poll that adopts, and no older balance is compared.
@@ -67,6 +68,8 @@ type comparison struct {
 	isNew bool
 	// fromArchive is true if the ledger was restored from its archive.
 	fromArchive bool
+	// hasLastFill is true if placed has the ledger's last order with a fill.
+	hasLastFill bool
 	// earliest is what since becomes unless the exchange stop still rests. It is 0 if since is trusted.
 	// recorded is since as the ledger's clock gives it.
 	earliest, recorded int64
@@ -109,7 +112,13 @@ func (e *Executor) beginComparison(r *replay.Replayer, b *core.Boot, incomplete 
 	}
 	s.fromArchive = b.Restored || r.FromArchive
 	s.lacked = r.Adopted
-	s.placed = slices.DeleteFunc(slices.Clone(r.OrderIDs), func(id string) bool { return id == s.fallback })
+	s.placed = slices.Clone(r.OrderIDs)
+	if s.fromArchive && r.LastFilled != "" { // It may be older than all of r.OrderIDs.
+		s.hasLastFill = true
+		s.known = append(s.known, r.LastFilled)
+		s.placed = append(s.placed, r.LastFilled)
+	}
+	s.placed = slices.DeleteFunc(s.placed, func(id string) bool { return id == s.fallback })
 	// Without its newest order, a ledger would take the sales that it has booked for missing ones. The books of a
 	// lost ledger name at most their open order.
 	knowsNewest := len(s.placed) > 0 && (!r.PausedByRecovery || r.State.Protected())
@@ -197,7 +206,7 @@ func (e *Executor) compareOrders(r *Reply) error {
 	case r.ordersErr != nil:
 		s.why = r.ordersErr.Error()
 		return nil //nolint:nilerr // the status shows it, and the next poll lists again
-	case s.since == s.earliest && !s.fromArchive && !slices.ContainsFunc(r.orders, s.wasPlaced):
+	case s.since == s.earliest && !s.hasLastFill && !slices.ContainsFunc(r.orders, s.wasPlaced):
 		s.since = s.recorded
 		s.earliest = 0
 		return nil
