@@ -323,14 +323,14 @@ func TestExchangesAreAskedByTheRecipesOfTheDocs(t *testing.T) {
 	}
 }
 
-func TestDaemonMayReadOnlyItsLeaseAndTheRiskPolicy(t *testing.T) {
+func TestDaemonMayReadOnlyItsLeaseItsResourceAndTheRiskPolicy(t *testing.T) {
 	td := sample()
 	td.Spec.OnStop = v1alpha1.StopFlatten
 	var resources []string
 	for _, rule := range desired.BuildRole(td).Rules {
 		resources = append(resources, rule.Resources...)
 	}
-	if got, want := strings.Join(resources, " "), "leases riskpolicies"; got != want {
+	if got, want := strings.Join(resources, " "), "leases riskpolicies taudaemons"; got != want {
 		t.Errorf("want rights to %s, got %s", want, got)
 	}
 }

@@ -1,6 +1,9 @@
 package plan
 
-import "github.com/taudaemon/taudaemon/api/v1alpha1"
+import (
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
+)
 
 // Users give commands through annotations on the TauDaemon. Annotations do not change the
 // generation, so GitOps tools do not treat them as a change of the spec.
@@ -11,12 +14,9 @@ var CommandAnnotations = []string{
 	v1alpha1.AnnotationAcceptLimits, v1alpha1.AnnotationHoldUpgrades,
 }
 
-// longestCommand bounds an annotation's value, in bytes. All commands must fit on the Lease.
-const longestCommand = 128
-
 // Command returns the value of a command annotation, or "" if it is absent or too long.
 func Command(td *v1alpha1.TauDaemon, annotation string) string {
-	if value := td.Annotations[annotation]; len(value) <= longestCommand {
+	if value := td.Annotations[annotation]; len(value) <= agentspec.LongestCommand {
 		return value
 	}
 	return ""

@@ -42,7 +42,7 @@ func TestDeletionAbandonsNoPosition(t *testing.T) {
 	})
 }
 
-// TestDeletionHasEveryWayOut is not parallel, because its last case stops the operator.
+// TestDeletionHasEveryWayOut is not parallel, because its last cases stop the operator.
 func TestDeletionHasEveryWayOut(t *testing.T) {
 	tier.Full(t)
 	runUnstarted(t, map[string]func(*editor){
@@ -53,6 +53,7 @@ func TestDeletionHasEveryWayOut(t *testing.T) {
 		"paper":      orphanedOnPaper,
 	})
 	runUnstarted(t, map[string]func(*editor){"no-operator": deletedWithoutTheOperator})
+	runUnstarted(t, map[string]func(*editor){"no-new-buy": deletedTraderWithoutTheOperator})
 }
 
 func (e *editor) delete(flags ...string) {
@@ -339,6 +340,19 @@ func deletedWithoutTheOperator(e *editor) {
 		away.delete("--cascade=foreground")
 		away.awaitTicks(20)
 		away.expectSaleAfterAJump()
+	})
+	e.awaitGone()
+}
+
+// deletedTraderWithoutTheOperator has a strategy that sells, and then wants to buy again.
+func deletedTraderWithoutTheOperator(e *editor) {
+	e.begin()
+	e.Run("while it is away", func(t *testing.T) {
+		stopOperator(t)
+		e.delete()
+		e.flips.Store(true)
+		until(t, time.Minute, "a blocked buy",
+			func() bool { return strings.Contains(e.ledger(e.name), "ChangePending") }, nil)
 	})
 	e.awaitGone()
 }

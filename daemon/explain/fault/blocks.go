@@ -142,6 +142,12 @@ var blocks = map[Code]Row{
 		Help: "The code also appears if your own specs have failed their proof, or the agent's setup has a fault. " +
 			"The agent can still sell.",
 	},
+	reason.ChangePending: {
+		Consequence: buysNothing,
+		Cause:       "the operator has not passed on the last change to the agent's resource",
+		Remedy:      "if this lasts, check that the operator is running",
+		Help:        "That change is a deletion, a suspension, an edit or a command. The agent can still sell.",
+	},
 	reason.NotArchived: {
 		Consequence: buysNothing,
 		Cause:       "the archive can't be written",

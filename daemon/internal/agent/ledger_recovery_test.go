@@ -65,6 +65,10 @@ func (l *oneLease) Get(context.Context) (*coordinationv1.Lease, error) {
 	return l.lease.DeepCopy(), nil
 }
 
+func (l *oneLease) Resource(context.Context, string) (*lease.Resource, error) {
+	return &lease.Resource{}, nil
+}
+
 func (l *oneLease) RiskPolicy(context.Context) (*v1alpha1.RiskPolicy, error) {
 	return nil, apierrors.NewNotFound(schema.GroupResource{Resource: v1alpha1.RiskPolicyResource},
 		v1alpha1.RiskPolicyName)

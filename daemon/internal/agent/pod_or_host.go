@@ -22,6 +22,8 @@ type platform interface {
 	loadHistory(ctx context.Context, d *daemon) error
 	// pollPolicy follows the agent's RiskPolicy until the run ends. It returns nil if there can be none.
 	pollPolicy(ctx context.Context, d *daemon) riskpolicy.Source
+	// resourceReader returns gate.Inputs.Resource for the agent with that name, or nil if it has no resource.
+	resourceReader(name string) func(context.Context) (*lease.Resource, error)
 	// prove returns a function that reports whether the user's specs still lack their proof, or nil if they
 	// have it. It does not block.
 	prove(ctx context.Context, d *daemon, request *proof.Request) (unproven func() bool)
@@ -75,3 +77,9 @@ func findPlatform(o *Options) (platform, error) {
 
 func (p inPod) podUID() string { return p.uid }
 func (onHost) podUID() string  { return "" }
+
+func (p inPod) resourceReader(name string) func(context.Context) (*lease.Resource, error) {
+	return func(ctx context.Context) (*lease.Resource, error) { return p.api.Resource(ctx, name) }
+}
+
+func (onHost) resourceReader(string) func(context.Context) (*lease.Resource, error) { return nil }

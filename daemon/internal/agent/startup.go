@@ -450,6 +450,7 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 	}
 	fault := func() error { return cmp.Or(d.currentFault(active), d.unbookedLoss()) }
 	inputs := gate.Inputs{Fault: fault, Unproven: d.gateSpecs(ctx), Siblings: d.findSiblings(c)}
+	inputs.Resource = d.platform.resourceReader(c.Resource.Name)
 	inputs.Waiting = strings.Join(active.waiting, ", ")
 	d.reporter.Preflight = gate.Add(&deps, inputs).Result
 	if d.pushes != nil {

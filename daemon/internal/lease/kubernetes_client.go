@@ -3,6 +3,7 @@ package lease
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"net"
 	"net/http"
@@ -34,6 +35,8 @@ type API interface {
 	// RiskPolicy reads the policy of the Lease's namespace, without its status. The caller must not
 	// change it. The error is NotFound if there is none, or if its CRD is not installed.
 	RiskPolicy(context.Context) (*v1alpha1.RiskPolicy, error)
+	// Resource reads the agent's own TauDaemon, which has that name. The error is NotFound if it is gone.
+	Resource(ctx context.Context, name string) (*Resource, error)
 }
 
 // watchTimeout bounds a watch, because a dead connection is indistinguishable from an unchanged
@@ -154,4 +157,22 @@ func (c *Client) Watch(ctx context.Context) (watch.Interface, error) {
 		Param("fieldSelector", fields.OneTermEqualSelector("metadata.name", c.name).String()).
 		Param("timeoutSeconds", strconv.Itoa(int(watchTimeout.Seconds()))).
 		Watch(ctx)
+}
+
+// get returns a request for one of our custom resources in the Lease's namespace.
+func (c *Client) get(resource string) *rest.Request {
+	return c.rest.Get().AbsPath("/apis", v1alpha1.GroupVersion.String()).Namespace(c.namespace).
+		Resource(resource).MaxRetries(0)
+}
+
+// decode decodes the response to such a request, or returns its error.
+func decode(result rest.Result, kind string, into any) error {
+	if err := result.Error(); err != nil {
+		return err
+	}
+	body, _ := result.Raw() // it has no other error
+	if err := json.Unmarshal(body, into); err != nil {
+		return fmt.Errorf("decode the %s: %w", kind, err)
+	}
+	return nil
 }

@@ -2,14 +2,11 @@ package lease
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/rest"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
@@ -68,9 +65,9 @@ func (c *Client) listPolicy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
 		accept = runtime.ContentTypeJSON
 	}
 	byName := fields.OneTermEqualSelector("metadata.name", v1alpha1.RiskPolicyName).String()
-	request := c.policies().Param("fieldSelector", byName).SetHeader("Accept", accept)
+	request := c.get(v1alpha1.RiskPolicyResource).Param("fieldSelector", byName).SetHeader("Accept", accept)
 	var list v1alpha1.RiskPolicyList
-	err := decodePolicy(request.Do(ctx), &list)
+	err := decode(request.Do(ctx), "RiskPolicy", &list)
 	switch {
 	case apierrors.IsForbidden(err):
 		return c.getPolicy(ctx)
@@ -96,22 +93,6 @@ func (c *Client) listPolicy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
 
 func (c *Client) getPolicy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
 	policy := &v1alpha1.RiskPolicy{}
-	return policy, decodePolicy(c.policies().Name(v1alpha1.RiskPolicyName).Do(ctx), policy)
-}
-
-func (c *Client) policies() *rest.Request {
-	return c.rest.Get().AbsPath("/apis", v1alpha1.GroupVersion.String()).Namespace(c.namespace).
-		Resource(v1alpha1.RiskPolicyResource).MaxRetries(0)
-}
-
-// decodePolicy decodes a response with a policy or a list of policies, or returns its error.
-func decodePolicy(result rest.Result, into any) error {
-	if err := result.Error(); err != nil {
-		return err
-	}
-	body, _ := result.Raw() // it has no other error
-	if err := json.Unmarshal(body, into); err != nil {
-		return fmt.Errorf("decode the RiskPolicy: %w", err)
-	}
-	return nil
+	result := c.get(v1alpha1.RiskPolicyResource).Name(v1alpha1.RiskPolicyName).Do(ctx)
+	return policy, decode(result, "RiskPolicy", policy)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/controlcmd"
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
+	"github.com/taudaemon/taudaemon/daemon/internal/lease"
 	"github.com/taudaemon/taudaemon/daemon/internal/loop"
 )
 
@@ -230,6 +231,11 @@ func (a api) Watch(ctx context.Context) (watch.Interface, error) {
 		c.watchers = append(c.watchers, watcher)
 		return watcher, nil
 	})
+}
+
+// Resource has no change that the operator has yet to deliver.
+func (a api) Resource(ctx context.Context, _ string) (*lease.Resource, error) {
+	return call(ctx, a, func(*cluster) (*lease.Resource, error) { return &lease.Resource{}, nil })
 }
 
 func (a api) RiskPolicy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {

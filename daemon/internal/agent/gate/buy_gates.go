@@ -1,14 +1,17 @@
 package gate
 
 import (
+	"context"
+
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/internal/lease"
 	"github.com/taudaemon/taudaemon/daemon/internal/loop"
 	"github.com/taudaemon/taudaemon/daemon/internal/venue/preflight"
 )
 
 // Inputs are the callbacks through which the gates query the daemon. Each may be nil, and only
-// Siblings may block.
+// Siblings and Resource may block.
 type Inputs struct {
 	// Fault returns what is wrong with the configuration or its files, or nil.
 	Fault func() error
@@ -18,6 +21,8 @@ type Inputs struct {
 	Waiting string
 	// Siblings is for the preflight.
 	Siblings preflight.Siblings
+	// Resource reads the agent's resource from the API server.
+	Resource func(context.Context) (*lease.Resource, error)
 }
 
 // Add appends the gates to deps, in order of priority. Call it after all other fields are set. It
@@ -27,6 +32,11 @@ func Add(deps *loop.Deps, in Inputs) *Preflight {
 	deps.Gates = append(deps.Gates, loop.GateFunc(in.faultBlock), loop.GateFunc(in.proofBlock), checks)
 	if deps.Archive != nil {
 		deps.Gates = append(deps.Gates, archiveGate{deps.Archive})
+	}
+	if in.Resource != nil {
+		changes := &pendingChanges{deps: deps, read: in.Resource}
+		deps.ConfirmBuy = changes.confirmBuy
+		deps.Gates = append(deps.Gates, changes)
 	}
 	if in.Waiting != "" {
 		block := core.Block{Code: reason.EditWaits, Detail: in.Waiting}

@@ -14,7 +14,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/venue"
 )
 
-// Deps is everything that an Executor may use. All fields but AwaitArchive and OnLeft are required.
+// Deps is everything that an Executor may use. All fields but AwaitArchive, ConfirmBuy and OnLeft
+// are required.
 type Deps struct {
 	// State is the agent's state. The Executor changes it only by steps, outcomes and adoptions.
 	State *core.State
@@ -44,6 +45,8 @@ type Deps struct {
 
 	// AwaitArchive returns nil once the first size records are archived. It is nil without an archive.
 	AwaitArchive func(ctx context.Context, size uint64) error
+	// ConfirmBuy returns why a buy must not be submitted after all, or nil.
+	ConfirmBuy func(context.Context) error
 
 	// Raise queues an anomaly for the next tick.
 	Raise func(code core.AnomalyCode, detail string)
@@ -184,6 +187,9 @@ func (e *Executor) Submit(observed time.Duration) error {
 		return e.recordStatus(open,
 			venue.OrderStatus{Result: core.Rejected, Transient: true}.Unsent(why), submitted)
 	}
+	if err := e.confirm(open, observed); err != nil {
+		return e.recordStatus(open, venue.OrderStatus{Result: core.Cancelled}.Unsent(err.Error()), submitted)
+	}
 	if open.Side == core.Buy && e.BuyTime() <= 0 { // as for any buy that is cancelled unfilled, no quarantine follows
 		const why = "the RiskPolicy has changed, or its copy has expired"
 		return e.recordStatus(open, venue.OrderStatus{Result: core.Cancelled}.Unsent(why), submitted)
@@ -205,11 +211,27 @@ func (e *Executor) archive(open *core.Intent, observed time.Duration) error {
 	}
 	wait := e.Tick.Deadline / 2
 	if open.Side == core.Buy {
-		wait = (observed + e.Tick.Deadline - e.Clock.Boot()) * 3 / 4
+		wait = e.buyWait(observed)
 	}
 	ctx, cancel := e.Clock.WithTimeout(context.Background(), wait)
 	defer cancel()
 	return e.AwaitArchive(ctx, open.Seq+1)
+}
+
+// confirm asks ConfirmBuy about a buy. A sell never waits.
+func (e *Executor) confirm(open *core.Intent, observed time.Duration) error {
+	if open.Side != core.Buy || e.ConfirmBuy == nil {
+		return nil
+	}
+	ctx, cancel := e.Clock.WithTimeout(context.Background(), e.buyWait(observed))
+	defer cancel()
+	return e.ConfirmBuy(ctx)
+}
+
+// buyWait returns how long a recorded buy may wait for one request, and still be submitted within the
+// tick's deadline.
+func (e *Executor) buyWait(observed time.Duration) time.Duration {
+	return (observed + e.Tick.Deadline - e.Clock.Boot()) * 3 / 4
 }
 
 // tooLate returns why a recorded order must no longer be submitted, or "". A late tick drops its

@@ -535,6 +535,10 @@ var causes = []cause{
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.EditWaits}} },
 	},
 	{
+		name: "a change is pending", parts: "blocks", blocks: reason.ChangePending,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.ChangePending}} },
+	},
+	{
 		name: "not archived", parts: "blocks", blocks: reason.NotArchived,
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.NotArchived}} },
 	},

@@ -1,0 +1,149 @@
+package gate_test
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/taudaemon/taudaemon/api/controlcmd"
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/internal/lease"
+	"github.com/taudaemon/taudaemon/daemon/test/agenttest"
+)
+
+// pod is an agent whose operator is down, with its resource in the API server.
+type pod struct {
+	*agenttest.Agent
+	resource lease.Resource
+	err      error
+	reads    int
+}
+
+func newPod(t *testing.T) *pod {
+	p := &pod{Agent: agenttest.New(t)}
+	p.GateInputs.Resource = func(context.Context) (*lease.Resource, error) {
+		p.reads++
+		return &p.resource, p.err
+	}
+	return p
+}
+
+func (p *pod) annotate(command string) {
+	p.resource.Annotations = map[string]string{v1alpha1.AnnotationVerb: command}
+}
+
+func TestUndeliveredChangeBlocksBuysUntilItIsWithdrawn(t *testing.T) {
+	for detail, change := range map[string]func(*pod){
+		"the agent is being deleted":      func(p *pod) { p.resource.DeletionTimestamp = &metav1.Time{} },
+		"spec.suspend is true":            func(p *pod) { p.resource.Spec.Suspend = true },
+		"the agent's manifest was edited": func(p *pod) { p.resource.Generation++ },
+		"the agent was given a command":   func(p *pod) { p.annotate("1798300800 pause") },
+		"the agent was deleted":           func(p *pod) { p.err = apierrors.NewNotFound(schema.GroupResource{}, "eth") },
+	} {
+		t.Run(detail, func(t *testing.T) {
+			p := newPod(t)
+			change(p)
+			p.Start()
+			p.Tick(20)
+			type result struct {
+				Holding         bool
+				Outcomes, Reads int
+				Blocks          []core.Block
+				Anomalies       []core.AnomalyCode
+			}
+			// One read stops the buy, and then there is one every five seconds.
+			want := result{Outcomes: 1, Reads: 5, Blocks: []core.Block{{Code: reason.ChangePending, Detail: detail}}}
+			got := result{p.Holding(), len(p.Outcomes()), p.reads, p.LastTick().Obs.Blocks, p.Anomalies(0)}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("-want +got:\n%s", diff)
+			}
+
+			p.err = errors.New("connection refused")
+			p.Tick(10)
+			if n := len(p.Outcomes()); n != 1 {
+				t.Errorf("want no new order while the resource can't be read, got %d orders", n)
+			}
+			p.resource = lease.Resource{}
+			p.err = nil
+			p.Until("a buy", 6, p.Holding)
+			p.CheckReplay()
+		})
+	}
+}
+
+func TestDeliveredChangeBlocksNoBuy(t *testing.T) {
+	p := newPod(t)
+	p.resource.Generation = 7
+	p.resource.Status.ObservedGeneration = 7
+	p.Lease.Give(controlcmd.Resume, "q1")
+	p.annotate(p.Lease.Command.Verb)
+	p.Start()
+	p.Until("a buy", 5, p.Holding)
+	if p.reads != 1 {
+		t.Errorf("want one read for the buy, got %d", p.reads)
+	}
+}
+
+func TestOperatorsBanReplacesThePendingChange(t *testing.T) {
+	p := newPod(t)
+	p.resource.Spec.Suspend = true
+	p.Start()
+	p.Tick(5)
+	p.Lease.Command.ReduceOnly = true
+	p.reads = 0
+	p.Tick(10)
+	want := []core.Block{{Code: reason.ReduceOnly}}
+	if diff := cmp.Diff(want, p.LastTick().Obs.Blocks); diff != "" || p.reads != 0 {
+		t.Errorf("want no read, got %d; blocks -want +got:\n%s", p.reads, diff)
+	}
+}
+
+func TestPendingChangeEndsBetweenTicks(t *testing.T) {
+	p := newPod(t)
+	p.resource.Generation++
+	p.Start()
+	p.Tick(5)
+	p.resource.Status.ObservedGeneration++
+	p.Idle(time.Minute)
+	if blocks := p.Loop.Status().CurrentBlocks(); len(blocks) != 0 {
+		t.Errorf("want no block, got %v", blocks)
+	}
+}
+
+func TestUnreadableResourceCostsOnlyThatTry(t *testing.T) {
+	p := newPod(t)
+	p.err = errors.New("too many requests")
+	p.Start()
+	p.Until("an order", 5, func() bool { return len(p.Outcomes()) > 0 })
+	const want = "the agent's resource can't be read: too many requests"
+	if got := p.Outcomes()[0]; !got.NotSent || !strings.Contains(got.Reason, want) {
+		t.Errorf("want an unsent buy with the reason %q, got %+v", want, got)
+	}
+	p.err = nil
+	p.Until("a buy", 3, p.Holding)
+	if got := p.Anomalies(0); len(got) != 0 {
+		t.Errorf("want no anomaly, got %v", got)
+	}
+}
+
+func TestExitNeverReadsTheResource(t *testing.T) {
+	p := newPod(t)
+	p.Start()
+	p.Until("a buy", 5, p.Holding)
+	p.resource.Spec.Suspend = true
+	p.reads = 0
+	p.Price = agenttest.At("103")
+	p.Until("the sale", 60, p.Flat)
+	if p.reads != 0 {
+		t.Errorf("want no read, got %d", p.reads)
+	}
+}

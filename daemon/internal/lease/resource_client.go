@@ -1,0 +1,28 @@
+package lease
+
+import (
+	"context"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+// Resource is the part of the agent's TauDaemon that shows whether the operator has seen the user's
+// last change. It has no other fields, so that a malformed setting can't make it unreadable.
+type Resource struct {
+	metav1.ObjectMeta `json:"metadata"`
+
+	Spec struct {
+		Suspend bool `json:"suspend"`
+	} `json:"spec"`
+	Status struct {
+		ObservedGeneration int64 `json:"observedGeneration"`
+	} `json:"status"`
+}
+
+// Resource implements API. The request has no resourceVersion, so the read is consistent.
+func (c *Client) Resource(ctx context.Context, name string) (*Resource, error) {
+	resource := &Resource{}
+	return resource, decode(c.get(v1alpha1.TauDaemonResource).Name(name).Do(ctx), "TauDaemon", resource)
+}
