@@ -340,7 +340,8 @@ type Snapshot struct {
 	Boot  uint64 `json:"boot"`
 	State State  `json:"state"`
 	// LastFilled is the ID of the last filled order, if the boot record has a KeyDigest. It
-	// identifies the account after that order's records are pruned. No decision depends on it.
+	// identifies the account after that order's records are pruned, and shows a restored
+	// ledger which of the venue's orders it has booked. Core never reads it.
 	LastFilled string `json:"last_filled,omitempty"`
 	// FilledKey is the Key of that order's outcome.
 	FilledKey string `json:"filled_key,omitempty"`

@@ -144,8 +144,8 @@ var blocks = map[Code]Row{
 	},
 	reason.ChangePending: {
 		Consequence: buysNothing,
-		Cause:       "the operator has not passed on the last change to the agent's resource",
-		Remedy:      "if this lasts, check that the operator is running",
+		Cause:       "the agent waits for the operator to pass on a change to its resource",
+		Remedy:      "if this lasts, check that the operator is running, and is as new as the daemon",
 		Help:        "That change is a deletion, a suspension, an edit or a command. The agent can still sell.",
 	},
 	reason.NotArchived: {

@@ -24,5 +24,7 @@ type Resource struct {
 // Resource implements API. The request has no resourceVersion, so the read is consistent.
 func (c *Client) Resource(ctx context.Context, name string) (*Resource, error) {
 	resource := &Resource{}
-	return resource, decode(c.get(v1alpha1.TauDaemonResource).Name(name).Do(ctx), "TauDaemon", resource)
+	// A buy waits for this read, so one reset connection or one throttled request should not end it.
+	result := c.get(v1alpha1.TauDaemonResource).Name(name).MaxRetries(1).Do(ctx)
+	return resource, decode(result, "TauDaemon", resource)
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/internal/loop/riskpolicy"
@@ -70,6 +71,14 @@ func (l *Loop) prepareGates(ctx context.Context) {
 	}
 }
 
+// buyConfirmation returns execution.Deps.ConfirmBuy.
+func (l *Loop) buyConfirmation() func(context.Context) error {
+	if l.ConfirmBuy == nil {
+		return nil
+	}
+	return func(ctx context.Context) error { return l.ConfirmBuy(ctx, l.Status()) }
+}
+
 // idle reports whether there is neither a position nor an order that may be open.
 func (l *Loop) idle() bool { return !l.Executor.Exposed() && l.Executor.Reconciling() == "" }
 
@@ -107,6 +116,12 @@ func (l *Loop) blocks(policy riskpolicy.Copy, c *v1alpha1.Commands) (all []core.
 
 // CommandWaits reports whether a command waits for the loop. Call it on the loop's goroutine.
 func (s RunStatus) CommandWaits() bool { return s.loop != nil && s.loop.commandsWait() }
+
+// IsNewCommand reports whether a value of v1alpha1.AnnotationVerb is a control command that the ledger lacks.
+// Call it on the loop's goroutine.
+func (s RunStatus) IsNewCommand(value string) bool {
+	return s.loop != nil && s.loop.Delivers(v1alpha1.Commands{Verb: agentspec.ClipCommand(value)})
+}
 
 // CurrentBlocks returns the reasons not to buy that a tick would find now. RunStatus.Blocks is
 // from the last tick, which may be hours old.

@@ -75,7 +75,7 @@ type Deps struct {
 	// Gates are checks that can forbid buys. The first one that does gives the reason.
 	Gates []Gate
 	// ConfirmBuy is called just before a buy is submitted, and returns why it must not be.
-	ConfirmBuy func(context.Context) error
+	ConfirmBuy func(context.Context, RunStatus) error
 	// Policy delivers the RiskPolicy of the agent's namespace or file.
 	Policy riskpolicy.Source
 	// Check returns a quote from every source between ticks. It must not change what Gather returns
@@ -239,7 +239,7 @@ func New(ctx context.Context, deps Deps, recovered *replay.Replayer) (*Loop, err
 		GraceLeft:  l.grace.left,
 		ReadPrices: l.prices.readForOrder,
 		BuyTime:    l.policy.BuyTime,
-		ConfirmBuy: deps.ConfirmBuy,
+		ConfirmBuy: l.buyConfirmation(),
 		Raise:      l.raise,
 		OnOutcome:  l.noteOutcome,
 		OnLeft:     l.noteLeft,

@@ -333,7 +333,7 @@ spec:
       labels: {severity: critical, namespace: "taudaemon-system"}
       annotations:
         summary: 'The TauDaemon operator is down, or cannot do its work'
-        description: 'Agents keep trading, but are not updated, and receive no commands or configuration changes.'
+        description: 'Agents keep trading, but receive no commands or edits. An agent that waits for one buys nothing.'
         # Read `kubectl -n taudaemon-system logs deploy/taudaemon-manager`. If the operator keeps restarting, add
         # `--previous`. Its last error names a missing permission, or a deleted namespace that you must [remove from
         # `watchNamespaces`](../kubernetes/restricted.md#one-namespace-only). If the operator logs no errors,

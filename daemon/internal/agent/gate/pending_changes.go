@@ -9,7 +9,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/internal/lease"
@@ -22,8 +21,8 @@ import (
 //
 //   - Just before each buy is submitted, the daemon reads its own resource. If the resource has such a change,
 //     or can't be read, the buy is not submitted.
-//   - A change then blocks all buys until a read finds it delivered or withdrawn. A failed read blocks
-//     nothing, so that the signal gets another try.
+//   - A change then blocks all buys until a read no longer finds it, and so does a missing permission. Any
+//     other failure blocks nothing, so that the signal gets another try.
 //
 // Otherwise the resource is never read, so an idle fleet puts no load on the API server.
 
@@ -34,7 +33,7 @@ const rereadInterval = 5 * time.Second
 type pendingChanges struct {
 	deps *loop.Deps
 	read func(context.Context) (*lease.Resource, error)
-	// change describes the undelivered change that the last successful read has found, or is "".
+	// change describes the undelivered change that the last read has found, or is "".
 	change string
 	// rereadAt is the earliest time of the next read while buys are blocked, by Clock.Boot.
 	rereadAt time.Duration
@@ -43,45 +42,41 @@ type pendingChanges struct {
 var _ loop.SlowGate = (*pendingChanges)(nil)
 
 // confirmBuy is loop.Deps.ConfirmBuy.
-func (g *pendingChanges) confirmBuy(ctx context.Context) error {
-	if err := g.check(ctx); err != nil {
+func (g *pendingChanges) confirmBuy(ctx context.Context, s loop.RunStatus) error {
+	switch err := g.check(ctx, s); {
+	case err != nil:
 		return fmt.Errorf("the agent's resource can't be read: %w", err)
-	}
-	if g.change != "" {
+	case g.change != "":
 		return errors.New(g.change)
+	case g.deps.Leadership.Commands().ReduceOnly: // It has delivered a change since the tick began.
+		return errors.New("the operator has just stopped all buys")
 	}
 	return nil
 }
 
 // check reads the resource, and updates g.change.
-func (g *pendingChanges) check(ctx context.Context) error {
-	resource, err := g.read(ctx)
+func (g *pendingChanges) check(ctx context.Context, s loop.RunStatus) error {
+	r, err := g.read(ctx)
 	switch {
 	case apierrors.IsNotFound(err):
 		g.change = "the agent was deleted"
+	case apierrors.IsForbidden(err):
+		g.change = "the daemon can't check that, because its Role does not let it get its TauDaemon"
 	case err != nil:
 		return err
+	// These two count even if the operator has seen them, because its commands may be late.
+	case r.DeletionTimestamp != nil:
+		g.change = "the agent is being deleted"
+	case r.Spec.Suspend:
+		g.change = "spec.suspend is true"
+	case s.IsNewCommand(r.Annotations[v1alpha1.AnnotationVerb]):
+		g.change = "the agent was given a command"
+	case r.Generation != r.Status.ObservedGeneration:
+		g.change = "the agent's manifest was edited"
 	default:
-		g.change = undelivered(resource, g.deps.Leadership.Commands())
+		g.change = ""
 	}
 	return nil
-}
-
-// undelivered describes the change to r that must stop buys although the operator's commands c may not, or
-// returns "". A deletion or a suspension counts even if the operator has seen it, because c may be late.
-func undelivered(r *lease.Resource, c v1alpha1.Commands) string {
-	command := agentspec.ClipCommand(r.Annotations[v1alpha1.AnnotationVerb])
-	switch {
-	case r.DeletionTimestamp != nil:
-		return "the agent is being deleted"
-	case r.Spec.Suspend:
-		return "spec.suspend is true"
-	case command != "" && command != c.Verb:
-		return "the agent was given a command"
-	case r.Generation != r.Status.ObservedGeneration:
-		return "the agent's manifest was edited"
-	}
-	return ""
 }
 
 // Block implements loop.Gate. Once the operator forbids buys itself, this gate has nothing to add.
@@ -108,9 +103,9 @@ func (g *pendingChanges) Prepare(ctx context.Context, s loop.RunStatus) {
 }
 
 // Retry implements loop.SlowGate.
-func (g *pendingChanges) Retry(ctx context.Context, _ loop.RunStatus) {
+func (g *pendingChanges) Retry(ctx context.Context, s loop.RunStatus) {
 	ctx, cancel := g.deps.Clock.WithTimeout(ctx, rereadInterval)
 	defer cancel()
-	_ = g.check(ctx) // After a failure, buys stay blocked.
+	_ = g.check(ctx, s) // After a failure, buys stay blocked.
 	g.rereadAt = g.deps.Clock.Boot() + rereadInterval
 }

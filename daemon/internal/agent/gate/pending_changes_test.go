@@ -41,13 +41,16 @@ func (p *pod) annotate(command string) {
 	p.resource.Annotations = map[string]string{v1alpha1.AnnotationVerb: command}
 }
 
-func TestUndeliveredChangeBlocksBuysUntilItIsWithdrawn(t *testing.T) {
+func TestUndeliveredChangeBlocksBuysUntilItIsGone(t *testing.T) {
 	for detail, change := range map[string]func(*pod){
 		"the agent is being deleted":      func(p *pod) { p.resource.DeletionTimestamp = &metav1.Time{} },
 		"spec.suspend is true":            func(p *pod) { p.resource.Spec.Suspend = true },
 		"the agent's manifest was edited": func(p *pod) { p.resource.Generation++ },
-		"the agent was given a command":   func(p *pod) { p.annotate("1798300800 pause") },
+		"the agent was given a command":   func(p *pod) { p.annotate("1700000000 pause") },
 		"the agent was deleted":           func(p *pod) { p.err = apierrors.NewNotFound(schema.GroupResource{}, "eth") },
+		"the daemon can't check that, because its Role does not let it get its TauDaemon": func(p *pod) {
+			p.err = apierrors.NewForbidden(schema.GroupResource{}, "eth", errors.New("no rule"))
+		},
 	} {
 		t.Run(detail, func(t *testing.T) {
 			p := newPod(t)
@@ -90,6 +93,42 @@ func TestDeliveredChangeBlocksNoBuy(t *testing.T) {
 	p.Until("a buy", 5, p.Holding)
 	if p.reads != 1 {
 		t.Errorf("want one read for the buy, got %d", p.reads)
+	}
+}
+
+// Without an operator, the plugin gives the annotation's command to the pod too.
+func TestCommandThatCameAnotherWayBlocksNoBuy(t *testing.T) {
+	p := newPod(t)
+	p.Lease.Give(controlcmd.Pause, "")
+	p.Start()
+	p.Tick(1)
+	p.Lease.Resume(p.State().Incident())
+	p.annotate(p.Lease.Command.Verb)
+	p.Tick(1)
+	p.Lease.Command.Verb = ""
+	p.Price = agenttest.At("103")
+	p.Until("the sale", 60, p.Flat)
+	p.Until("the next buy", 60, p.Holding)
+}
+
+func TestChangeThatArrivesDuringTheTickStopsItsBuy(t *testing.T) {
+	for name, deliver := range map[string]func(*pod){
+		"a ban": func(p *pod) { p.Lease.Command.ReduceOnly = true },
+		"a pause": func(p *pod) {
+			p.Lease.Give(controlcmd.Pause, "")
+			p.annotate(p.Lease.Command.Verb)
+		},
+	} {
+		p := newPod(t)
+		p.GateInputs.Resource = func(context.Context) (*lease.Resource, error) {
+			deliver(p)
+			return &p.resource, nil
+		}
+		p.Start()
+		p.Until("an order", 5, func() bool { return len(p.Outcomes()) > 0 })
+		if got := p.Outcomes()[0]; !got.NotSent {
+			t.Errorf("%s: want an unsent buy, got %+v", name, got)
+		}
 	}
 }
 

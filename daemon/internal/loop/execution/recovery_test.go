@@ -253,14 +253,24 @@ func TestRestoreFromTheArchiveBooksNoOldOrderAgain(t *testing.T) {
 		return venue.Listed{ID: id, MS: ms, Agent: true, Action: action, State: venue.Executed}
 	}
 	booked := []venue.Listed{{ID: buy, MS: 20 * hour}, sell(part, 21*hour)}
+	missed := sell(core.OrderIDMark+"missed-x", 22*hour)
+	missed.State = venue.Unfilled
 	for name, c := range map[string]struct {
 		ledger  replay.Replayer
+		stated  []core.ResolvedOrder
 		listed  []venue.Listed
 		adopted string
 	}{
-		"no recent order":          {ledger: replay.Replayer{LastFilled: part}, listed: booked},
-		"one that was never sent":  {ledger: replay.Replayer{LastFilled: part, OrderIDs: []string{"unsent"}}, listed: booked},
-		"the last fill is unknown": {listed: booked},
+		"no recent order": {ledger: replay.Replayer{LastFilled: part}, listed: booked},
+		"one that was never sent": {
+			ledger: replay.Replayer{LastFilled: part, OrderIDs: []string{"unsent"}}, listed: booked,
+		},
+		"the last fill is unknown":    {listed: booked},
+		"an old order without a fill": {ledger: replay.Replayer{LastFilled: part}, listed: append(booked, missed)},
+		"the user has stated the fill": {
+			ledger: replay.Replayer{LastFilled: buy}, listed: booked,
+			stated: []core.ResolvedOrder{{Resolution: core.Resolution{ID: part}}},
+		},
 		"a sale is missing": {
 			ledger: replay.Replayer{LastFilled: part}, listed: append(booked, sell(lost, 22*hour)), adopted: lost,
 		},
@@ -279,6 +289,7 @@ func TestRestoreFromTheArchiveBooksNoOldOrderAgain(t *testing.T) {
 			return nil
 		}
 		c.ledger.State = *r.State
+		c.ledger.State.Resolved = c.stated
 		c.ledger.SettledMS = 32 * hour
 		r.Reconcile(&c.ledger, &core.Boot{Restored: true})
 		r.now = time.Minute

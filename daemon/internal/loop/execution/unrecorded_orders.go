@@ -115,8 +115,12 @@ func (e *Executor) beginComparison(r *replay.Replayer, b *core.Boot, incomplete 
 	s.placed = slices.Clone(r.OrderIDs)
 	if s.fromArchive && r.LastFilled != "" { // It may be older than all of r.OrderIDs.
 		s.hasLastFill = true
-		s.known = append(s.known, r.LastFilled)
-		s.placed = append(s.placed, r.LastFilled)
+		booked := []string{r.LastFilled}
+		for _, resolved := range r.State.Resolved { // LastFilled skips a fill that the user has stated.
+			booked = append(booked, resolved.ID)
+		}
+		s.known = append(s.known, booked...)
+		s.placed = append(s.placed, booked...)
 	}
 	s.placed = slices.DeleteFunc(s.placed, func(id string) bool { return id == s.fallback })
 	// Without its newest order, a ledger would take the sales that it has booked for missing ones. The books of a
@@ -266,6 +270,8 @@ func (e *Executor) adoptNext(r *Reply) error {
 		switch {
 		case slices.Contains(s.known, o.ID), !strings.HasPrefix(o.ID, core.OrderIDMark) && !e.State.IsOwnSell(o.ID):
 			continue
+		case s.fromArchive && o.Agent && o.State == venue.Unfilled && o.MS < s.recorded:
+			continue // The ledger has had it, or it changed nothing.
 		case ours && o.Trigger > 0 && o.State == venue.Unfilled:
 			s.lacked = o.ID
 			continue
