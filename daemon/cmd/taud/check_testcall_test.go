@@ -29,9 +29,10 @@ func TestCheckMakesOneTestCallForEachCommand(t *testing.T) {
 		"": {
 			"warning: btc: the strategy failed a test call with made-up bars": 1,
 
-			"Traceback": 1, "pass --agent": 1, "btc: failed": 1, "sol: the strategy was called": 1, "xrp: not tried": 1,
+			"Traceback": 1, "pass --agent": 1, "btc: the strategy FAILED": 1,
+			"sol: the strategy was called": 1, "xrp: not tried": 1,
 		},
-		"--agent eth":     {"Traceback": 1, "pass --agent": 0, "test call       failed": 1},
+		"--agent eth":     {"Traceback": 1, "pass --agent": 0, "test call       the strategy FAILED": 1},
 		"--manifest-only": {"Traceback": 0, "test call": 0},
 	} {
 		args := append([]string{"check", "--config", filepath.Join(dir, "agent.yaml")}, strings.Fields(flags)...)

@@ -157,14 +157,18 @@ func (t LossText) Lines() []string {
 
 // Block returns in a clause why the daily or the total loss limit blocks buys, and "" for any other code.
 func (t LossText) Block(code reason.Code) string {
+	daily := t.daily
+	if t.tooLittle != "" {
+		daily += ", and the rest is too little for another trade"
+	}
 	switch {
 	case t.Day == "":
 	case code == reason.MaxTotalLoss:
 		return explain.Reason(code) + ", with " + t.spent
 	case code == reason.MaxDailyLoss && t.Until != "":
-		return t.daily + ", which blocks buys until " + t.Until
+		return daily + ", which blocks buys until " + t.Until
 	case code == reason.MaxDailyLoss:
-		return t.daily
+		return daily
 	}
 	return ""
 }

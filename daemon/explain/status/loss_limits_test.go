@@ -64,7 +64,7 @@ func TestLossesInWords(t *testing.T) {
 }
 
 func TestBlockSaysWhenBuysCanResume(t *testing.T) {
-	const day = "28.40 of 30 USD of the daily loss limit is used"
+	const day = "28.40 of 30 USD of the daily loss limit is used, and the rest is too little for another trade"
 	for _, c := range []struct {
 		code     reason.Code
 		roomBack time.Duration

@@ -560,7 +560,7 @@ func TestBlockByALossLimitSaysWhatIsLostAndWhenItEnds(t *testing.T) {
 	r.decide("flat", "sell", `"outcome":"ordered"`)
 	r.tick(3)
 	r.expect("get_status", `{}`, `"canBuy":false`, `"code":"MaxDailyLoss"`,
-		"10.81 of 20 of the daily loss limit is used, which blocks buys until")
+		"10.81 of 20 of the daily loss limit is used, and the rest is too little for another trade, which blocks buys")
 	r.propose("long", "again", `"reason":"MaxDailyLoss"`, "10.81 of 20", "blocks buys until")
 }
 

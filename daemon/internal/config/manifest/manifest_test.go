@@ -146,7 +146,7 @@ func TestMistakeGetsOneErrorThatSaysWhatToWrite(t *testing.T) {
 		{"risk: {exchangeStop: 'true'}", `risk.exchangeStop: must be true or false, without quotes, got "true"`},
 		{"risk: {maxPositionQuantity: 1 ETH}",
 			"risk.maxPositionQuantity: must be a whole number, or a decimal number in quotes such as '0.02', " +
-				`with at most nine digits before and nine after the point, got "1 ETH"`},
+				`without commas, and with at most nine digits before and nine after the point, got "1 ETH"`},
 		{"risk: {tradingHours: {from: '09:00', to: '17:00', timeZone: Berlin}}",
 			`risk.tradingHours.timeZone: must be an IANA time zone name, such as Europe/Berlin`},
 		{"risk: {rules: [{name: a, when: ! holding}]}",

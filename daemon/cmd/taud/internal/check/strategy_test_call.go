@@ -62,5 +62,6 @@ func tryProgram(ctx context.Context, stderr io.Writer, s *agent.Setup, prefix st
 		return err.Error()
 	}
 	fmt.Fprintln(stderr, "warning:", prefix+strings.ReplaceAll(err.Error(), "\n", "\n  "))
-	return "failed, as the warning shows; a correct strategy can fail too, if it needs real bars or more time"
+	return "the strategy FAILED, so fix the error in the warning above; only a strategy that needs real bars or " +
+		"more time can fail this call and still work"
 }
