@@ -27,6 +27,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/witness"
 	"github.com/taudaemon/taudaemon/daemon/explain/fault"
 	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/lease"
 	"github.com/taudaemon/taudaemon/daemon/internal/loop"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
