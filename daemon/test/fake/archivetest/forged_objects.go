@@ -8,9 +8,11 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -56,6 +58,10 @@ func Log(l *ledger.Ledger, from, to uint64) Object {
 // Base returns a base of l's first size records, with an empty file for each name in extra.
 func Base(l *ledger.Ledger, size uint64, extra ...string) Object {
 	files, err := l.Base(size)
+	for errors.Is(err, ledger.ErrBusy) { // A segment is being sealed in the background.
+		time.Sleep(time.Millisecond)
+		files, err = l.Base(size)
+	}
 	must(err)
 	for _, name := range extra {
 		files[name] = nil
