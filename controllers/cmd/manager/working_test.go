@@ -13,6 +13,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/taudaemon/taudaemon/controllers"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
@@ -116,6 +117,22 @@ func TestOperatorNamesTheDeletedNamespacesThatItWatches(t *testing.T) {
 			t.Errorf("expected an error with %q, found: %s", expected, found)
 		}
 	}
+}
+
+func TestEarlyScrapeDoesNotHangAnOperatorThatCannotSync(t *testing.T) {
+	team := envtest.Namespace(t)
+	o := watching(t, team, "deleted")
+	o.syncTimeout = time.Second
+	mgr, err := newManager(t.Context(), teamsOperator(t, team), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := metrics.Registry.Gather(); err != nil {
+		t.Fatal(err)
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- mgr.Start(t.Context()) }()
+	eventually(t, "the operator to exit", func() bool { return len(ended) > 0 })
 }
 
 // TestOperatorNamesTheKindThatItMayNotList covers an upgrade with rbac.create=false. The TauDaemons
