@@ -16,7 +16,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -351,8 +353,11 @@ func deletedTraderWithoutTheOperator(e *editor) {
 		stopOperator(t)
 		e.delete()
 		e.flips.Store(true)
-		until(t, time.Minute, "a blocked buy",
-			func() bool { return strings.Contains(e.ledger(e.name), "ChangePending") }, nil)
+		until(t, time.Minute, "a blocked buy", func() bool {
+			return slices.ContainsFunc(scan(t, e.ledger(e.name)), func(rec *ledger.Record) bool {
+				return strings.Contains(string(rec.Body()), string(reason.ChangePending))
+			})
+		}, nil)
 	})
 	e.awaitGone()
 }

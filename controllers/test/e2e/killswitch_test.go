@@ -67,7 +67,8 @@ func TestKillSwitchWorksWithoutTheOperator(t *testing.T) {
 
 	stopOperator(t)
 	kubectl(t, "-n", d.namespace, "patch", "role", "blind-taud", "--type=merge", "-p",
-		`{"rules":[{"apiGroups":["coordination.k8s.io"],"resources":["leases"],"verbs":["get","update","watch"]}]}`)
+		`{"rules":[{"apiGroups":["coordination.k8s.io"],"resources":["leases"],"verbs":["get","update","watch"]},`+
+			`{"apiGroups":["taudaemon.io"],"resources":["taudaemons"],"verbs":["get"]}]}`)
 	stored := time.Now() // a little early, which makes the limits stricter
 	plugin(false, "kill-switch Flatten --wait=18s", "holder: confirmed, flat", "busy: confirmed, flat",
 		"not confirmed within 18s by blind")

@@ -118,9 +118,14 @@ func (l *Loop) blocks(policy riskpolicy.Copy, c *v1alpha1.Commands) (all []core.
 func (s RunStatus) CommandWaits() bool { return s.loop != nil && s.loop.commandsWait() }
 
 // IsNewCommand reports whether a value of v1alpha1.AnnotationVerb is a control command that the ledger lacks.
-// Call it on the loop's goroutine.
+// A malformed one counts too, because it may be a mistyped pause. Call it on the loop's goroutine.
 func (s RunStatus) IsNewCommand(value string) bool {
-	return s.loop != nil && s.loop.Delivers(v1alpha1.Commands{Verb: agentspec.ClipCommand(value)})
+	if s.loop == nil {
+		return false
+	}
+	c := v1alpha1.Commands{Verb: agentspec.ClipCommand(value)}
+	_, err := s.loop.control.ParseControl(&c)
+	return err != nil || s.loop.Delivers(c)
 }
 
 // CurrentBlocks returns the reasons not to buy that a tick would find now. RunStatus.Blocks is

@@ -113,7 +113,8 @@ func TestCommandThatCameAnotherWayBlocksNoBuy(t *testing.T) {
 
 func TestChangeThatArrivesDuringTheTickStopsItsBuy(t *testing.T) {
 	for name, deliver := range map[string]func(*pod){
-		"a ban": func(p *pod) { p.Lease.Command.ReduceOnly = true },
+		"a ban":            func(p *pod) { p.Lease.Command.ReduceOnly = true },
+		"a mistyped pause": func(p *pod) { p.annotate("pause") },
 		"a pause": func(p *pod) {
 			p.Lease.Give(controlcmd.Pause, "")
 			p.annotate(p.Lease.Command.Verb)
