@@ -187,3 +187,26 @@ func TestExitNeverReadsTheResource(t *testing.T) {
 		t.Errorf("want no read, got %d", p.reads)
 	}
 }
+
+func TestReadLeavesTheBuyAQuarterOfTheTicksRemainingTime(t *testing.T) {
+	p := newPod(t)
+	p.Spec += "tick: {deadline: 1s}\n"
+	var latest, ofRead time.Duration
+	p.Time.Within = func(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+		latest = timeout
+		return ctx, func() {}
+	}
+	p.GateInputs.Resource = func(context.Context) (*lease.Resource, error) {
+		ofRead = latest
+		return &p.resource, nil
+	}
+	p.Start()
+	p.Price = func(uint64) string {
+		p.Clock.Advance(200 * time.Millisecond)
+		return "100"
+	}
+	p.Until("a buy", 5, p.Holding)
+	if want := 600 * time.Millisecond; ofRead != want {
+		t.Errorf("want a timeout of %v, got %v", want, ofRead)
+	}
+}
