@@ -163,7 +163,9 @@ func (l *link) Get(ctx context.Context) (*coordinationv1.Lease, error) {
 	return found, nil
 }
 
-func (*link) Resource(context.Context, string) (*Resource, error) { panic("the Lease needs no resource") }
+func (*link) Resource(context.Context, string) (*Resource, error) {
+	panic("the Lease needs no resource")
+}
 
 func (*link) RiskPolicy(context.Context) (*v1alpha1.RiskPolicy, error) {
 	panic("the Lease needs no policy")
