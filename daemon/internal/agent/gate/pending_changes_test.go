@@ -47,7 +47,9 @@ func TestUndeliveredChangeBlocksBuysUntilItIsGone(t *testing.T) {
 		"spec.suspend is true":            func(p *pod) { p.resource.Spec.Suspend = true },
 		"the agent's manifest was edited": func(p *pod) { p.resource.Generation++ },
 		"the agent was given a command":   func(p *pod) { p.annotate("1700000000 pause") },
-		"the agent was deleted":           func(p *pod) { p.err = apierrors.NewNotFound(schema.GroupResource{}, "eth") },
+		"the agent was deleted": func(p *pod) {
+			p.err = apierrors.NewNotFound(schema.GroupResource{}, "eth")
+		},
 		"the daemon can't check that, because its Role does not let it get its TauDaemon": func(p *pod) {
 			p.err = apierrors.NewForbidden(schema.GroupResource{}, "eth", errors.New("no rule"))
 		},
