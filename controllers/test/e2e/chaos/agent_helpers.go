@@ -254,6 +254,9 @@ func (e *evidence) read(dir string) error {
 				return err
 			}
 			e.outcomes[id] = out
+			if out.Side == core.Buy && out.NotSent {
+				e.withheld = append(e.withheld, at)
+			}
 		}
 		// Ticks and steps hold intents.
 		var decision struct{ Act core.Action }

@@ -78,8 +78,8 @@ var groups = []group{
 				name:   "the process stops, and resumes while its successor runs",
 				few:    true,
 				volume: ownCopy,
-				do: all((*agent).holds, send(syscall.SIGSTOP), (*agent).replacePod, sleep(cutOff-10*time.Second),
-					send(syscall.SIGCONT)),
+				first:  all((*agent).holds, send(syscall.SIGSTOP)), // It buys nothing once its node is cut off.
+				do:     all((*agent).replacePod, sleep(cutOff-20*time.Second), send(syscall.SIGCONT)),
 			},
 			{name: "another resource takes the account", few: true, volume: ownCopy, ends: halts, do: passAccount},
 			movable(round{name: "a standby takes over after an unarchived sale", few: true,

@@ -35,7 +35,9 @@ type evidence struct {
 	orders []order
 	boots  []boot
 	ticks  []time.Time
-	sender map[string]string // the boot that an order's ID belongs to
+	// withheld holds the times of the buys that a daemon has decided on, and not submitted.
+	withheld []time.Time
+	sender   map[string]string // the boot that an order's ID belongs to
 	// outcomes are keyed by their record's hash, so that copies of a ledger count once.
 	outcomes  map[string]core.Outcome
 	stopFills []stopFill
@@ -67,6 +69,8 @@ const (
 
 // times of a round: when the fault began, when all was well again, and when the round ended.
 type times struct{ fault, well, end time.Time }
+
+func (t times) duringFault(at time.Time) bool { return !at.Before(t.fault) && !at.After(t.well) }
 
 // verdict is what a round shows.
 type verdict struct {
@@ -116,8 +120,10 @@ func judge(e evidence, t times, end ending) (v verdict) {
 		if seen[o.id] = true; o.accepted && o.held > positionLimit {
 			v.tooBig++
 		}
-		v.due = v.due || !o.at.Before(t.fault) && !o.at.After(t.well)
+		v.due = v.due || t.duringFault(o.at)
 	}
+	// A daemon that can't reach the API server withholds its buys.
+	v.due = v.due || slices.ContainsFunc(e.withheld, t.duringFault)
 	// A position that is held through a long fault needs an order too, and a deletion ends in a sale.
 	v.due = v.due || stateAt(e.orders, t.fault).held > 0 && (end == sold || t.well.Sub(t.fault) > 4*tickInterval)
 	v.due = v.due || len(e.orders) > 0 && end == books

@@ -160,6 +160,16 @@ func TestRoundWithoutAnOrderDueDoesNotCount(t *testing.T) {
 	}
 }
 
+func TestWithheldBuyIsAnOrderDue(t *testing.T) {
+	for second, want := range map[int]bool{1: false, 3: true, 5: false} {
+		e := recorded()
+		e.withheld = []time.Time{at(second)}
+		if got := judge(e, times{fault: at(2), well: at(4), end: at(70)}, resumes).due; got != want {
+			t.Errorf("a buy withheld at %d s: want due %t, got %t", second, want, got)
+		}
+	}
+}
+
 func TestOrderAfterTheFaultIsNeedlessIfThePositionMustBeKept(t *testing.T) {
 	e := recorded()
 	when := times{fault: at(10), well: at(55), end: at(62)}
