@@ -108,7 +108,7 @@ func (f *floor) as(name string) client.Client {
 	return c
 }
 
-// TestInUsePolicy checks that Kubernetes refuses to delete what an agent with a position needs.
+// TestInUsePolicy checks that Kubernetes refuses to delete what a Live agent needs to guard a position.
 func TestInUsePolicy(t *testing.T) {
 	kubectl(t, "apply", "--server-side", "-k", "config/admission")
 	for name, run := range map[string]func(*floor){
@@ -134,46 +134,46 @@ func statusDecides(f *floor) {
 		// edits are patches that follow the status. Each one that changes the spec adds a generation.
 		edits   []string
 		deleted bool
-		// all is the refusal for the namespace and for orphans, and key that for the venue's Secret.
-		all, key string
+		// refusal is that for the namespace, for orphans and for the venue's Secret.
+		refusal string
 	}{
-		{name: "a holder", status: ranLive + running + holding, all: holds, key: holds},
-		{name: "flat", status: ranLive + running + flat, all: mayBuy},
+		{name: "a holder", status: ranLive + running + holding, refusal: holds},
+		{name: "flat", status: ranLive + running + flat, refusal: mayBuy},
 		{
-			name:   "a silent holder",
-			status: ranLive + `"position":{"quantity":"unknown","lastKnownQuantity":"0.5"}`,
-			all:    lastHeld, key: lastHeld,
+			name:    "a silent holder",
+			status:  ranLive + `"position":{"quantity":"unknown","lastKnownQuantity":"0.5"}`,
+			refusal: lastHeld,
 		},
 		{
-			name:   "a buy in flight",
-			status: ranLive + `"position":{"quantity":"unknown","lastKnownQuantity":"0"}`,
-			all:    mayHold, key: mayHold,
+			name:    "a buy in flight",
+			status:  ranLive + `"position":{"quantity":"unknown","lastKnownQuantity":"0"}`,
+			refusal: mayHold,
 		},
-		{name: "no position reported", status: ranLive + `"state":"Halted"`, all: mayHold},
+		{name: "no position reported", status: ranLive + `"state":"Halted"`, refusal: mayHold},
 		{name: "never reconciled"},
 		{name: "never started", status: `"mode":"Live","state":"Stalled","observedGeneration":1`},
-		{name: "cleared for its first buy", status: `"mode":"Live","internal":{"apiKeyID":"a"}`, all: mayHold},
+		{name: "cleared for its first buy", status: `"mode":"Live","internal":{"apiKeyID":"a"}`, refusal: mayHold},
 		{name: "stopped and flat", status: ranLive + stopped + flat, edits: []string{suspend}},
 		{name: "stopped, flat and deleted", status: ranLive + stopped + flat, edits: []string{suspend}, deleted: true},
-		{name: "not stopped yet", status: ranLive + running + flat, edits: []string{suspend}, all: mayBuy},
-		{name: "stopped without a proof", status: ranLive + waiting + flat, edits: []string{suspend}, all: mayBuy},
-		{name: "resumed since", status: ranLive + stopped + flat, edits: []string{suspend, resume}, all: mayBuy},
+		{name: "not stopped yet", status: ranLive + running + flat, edits: []string{suspend}, refusal: mayBuy},
+		{name: "stopped without a proof", status: ranLive + waiting + flat, edits: []string{suspend}, refusal: mayBuy},
+		{name: "resumed since", status: ranLive + stopped + flat, edits: []string{suspend, resume}, refusal: mayBuy},
 		{
 			name: "resumed and suspended since", status: ranLive + stopped + flat,
-			edits: []string{suspend, resume, suspend}, all: mayBuy,
+			edits: []string{suspend, resume, suspend}, refusal: mayBuy,
 		},
 		{
 			name: "a stopped holder", status: ranLive + waiting + holding, edits: []string{suspend},
-			all: holds, key: holds,
+			refusal: holds,
 		},
 		{
 			name: "an open stop order", status: ranLive + stopped + `"exchangeStop":{"state":"Working"},` + flat,
-			edits: []string{suspend}, all: mayBuy,
+			edits: []string{suspend}, refusal: mayBuy,
 		},
-		{name: "switching to Live", status: `"mode":"Paper",` + running + holding, all: mayHold},
+		{name: "switching to Live", status: `"mode":"Paper",` + running + holding, refusal: mayHold},
 		{
 			name: "switching to Paper", status: ranLive + running + holding, edits: []string{paper},
-			all: holds, key: holds,
+			refusal: holds,
 		},
 		{name: "on paper", status: `"mode":"Paper",` + running + holding, edits: []string{paper}},
 		{name: "abandoned", status: ranLive + running + holding, edits: []string{abandon}},
@@ -189,7 +189,7 @@ func statusDecides(f *floor) {
 				f.check(f.admin.Get(f.Context(), client.ObjectKeyFromObject(td), td))
 			}
 			live := td.Spec.Mode == v1alpha1.ModeLive || td.Status.Mode == v1alpha1.ModeLive
-			if live && len(td.Finalizers) > 0 && plan.Idle(td) != (c.all == "") {
+			if live && len(td.Finalizers) > 0 && plan.Idle(td) != (c.refusal == "") {
 				t.Errorf("expected the operator to agree with the policy, found the agent idle: %t", plan.Idle(td))
 			}
 			// Once the cache has a later write, an admitted request can't be due to its lag.
@@ -198,14 +198,14 @@ func statusDecides(f *floor) {
 			later.expect("a later holder's namespace", holds, later.deletes(f.admin, later.namespace))
 
 			key := f.create(&corev1.Secret{ObjectMeta: f.named("kraken")})
-			f.expect("namespace", c.all, f.deletes(f.admin, f.namespace))
-			f.expect("orphan", c.all, f.deletes(f.admin, td, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
-			f.expect("orphan all", c.all, func() error {
+			f.expect("namespace", c.refusal, f.deletes(f.admin, f.namespace))
+			f.expect("orphan", c.refusal, f.deletes(f.admin, td, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+			f.expect("orphan all", c.refusal, func() error {
 				return f.admin.DeleteAllOf(f.Context(), td, client.InNamespace(td.Namespace), client.DryRunAll,
 					client.PropagationPolicy(metav1.DeletePropagationOrphan))
 			})
-			f.expect("key", c.key, f.deletes(f.admin, key))
-			f.expect("all Secrets", c.key, func() error {
+			f.expect("key", c.refusal, f.deletes(f.admin, key))
+			f.expect("all Secrets", c.refusal, func() error {
 				return f.admin.DeleteAllOf(f.Context(), key, client.InNamespace(td.Namespace), client.DryRunAll)
 			})
 			f.expect("background", "", f.deletes(f.admin, td))
@@ -227,13 +227,15 @@ func podsNeedsAreKept(f *floor) {
 	elsewhere := newFloor(f.T, f.admin)
 	sell := "To sell now, run kubectl tau flatten eth -n " + td.Namespace +
 		". To keep the coins instead, add --keep-coins"
+	const later = ", so delete that only once the agent is gone or Suspended. "
 	feed := &corev1.Secret{ObjectMeta: f.named("feed")}
 	for _, c := range []struct {
 		object  client.Object
 		refusal string
 	}{
-		{feed, "needs this Secret. Delete it after the sale, or change its content in place. " + sell},
-		{claim("tau"), "needs this PersistentVolumeClaim. Delete it after the sale. " + sell},
+		{feed, "needs this Secret" + later + "To replace its content, add --dry-run=client -o yaml | " +
+			"kubectl apply -f - to kubectl create secret. " + sell},
+		{claim("tau"), "needs this PersistentVolumeClaim" + later + sell},
 		{claim("eth-taud"), ""},
 		{&corev1.Secret{ObjectMeta: f.named("sealed"), Immutable: new(true)}, ""},
 		{&corev1.Secret{ObjectMeta: f.named("tau")}, ""},
@@ -253,7 +255,9 @@ func podsNeedsAreKept(f *floor) {
 	f.check(f.admin.Delete(f.Context(), td))
 	f.expect("while a deletion waits", "set spec.suspend to false", f.deletes(f.admin, feed))
 	f.check(f.admin.Status().Patch(f.Context(), td, merge(`{"status":{`+flat+`}}`)))
-	f.expect("after the sale", "", f.deletes(f.admin, feed))
+	f.expect("until the operator has confirmed the sale", "may have bought since", f.deletes(f.admin, feed))
+	f.check(f.admin.Patch(f.Context(), td, merge(abandon)))
+	f.expect("after the agent", "", f.deletes(f.admin, feed))
 }
 
 func onlyTheCollectorIsHeldOff(f *floor) {
