@@ -158,6 +158,7 @@ func future(a *agenttest.Agent, books *core.Books) {
 		"params": "another format",
 		"config": last.Config,
 		"specs":  last.Specs,
+		"market": last.Market,
 	})
 	a.Must(err)
 	body, err = core.AppendBooks(body, books)
@@ -280,4 +281,41 @@ func TestReplayAcceptsAnotherVersionThatCountsOtherExtraTicks(t *testing.T) {
 	if _, err := replay.Ledger(a.Dir, nil); errors.As(err, new(*replay.DivergedError)) {
 		t.Errorf("want no divergence, got %v", err)
 	}
+}
+
+func TestUpgradeAfterASaleBuysOnlyOnTheNextCandle(t *testing.T) {
+	t.Parallel()
+	a := newCandleAgent(t, core.Long, "risk: {cooldownTicks: 0, takeProfitBps: 100}", "economics: {burnShareBps: 0}")
+	a.Tick(1)
+	a.Price = agenttest.At("102")
+	a.tickNow()
+	a.tickNow()
+	if len(a.Outcomes()) != 2 || !a.Flat() {
+		t.Fatalf("want a buy and a sale within one candle, got %+v", a.Outcomes())
+	}
+	a.Crash()
+	future(a.Agent, a.State().Books())
+	a.Start()
+	for range 3 {
+		a.tickNow()
+	}
+	if n := len(a.Outcomes()); n != 2 {
+		t.Errorf("want no second buy on that candle, got %d orders", n)
+	}
+	a.Until("a buy on the next candle", 1, a.Holding)
+	a.CheckReplay()
+}
+
+// A restore from the archive takes each order that the state doesn't name for one that the ledger lacks.
+func TestUpgradeRemembersAManualResolution(t *testing.T) {
+	a, id := loseOrder(t, core.Buy, true)
+	a.request(stated(id, "1", "100"), true, "is resolved")
+	a.Until("the exit", 3, a.Flat)
+	a.Crash()
+	future(a.Agent, a.State().Books())
+	a.Start()
+	a.Tick(25) // The next start reads only what follows a snapshot.
+	a.Restart()
+	a.request(stated(id, "1", "100"), true, "already resolved by ada")
+	a.CheckReplay()
 }

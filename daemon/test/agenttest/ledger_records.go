@@ -122,14 +122,14 @@ func (a *Agent) money(r *replay.Replayer) string {
 			ResendToken: s.Fallback.ResendToken,
 		}
 	}
-	var estimates []any
-	for _, order := range s.Estimates() {
-		estimates = append(estimates, order.ID, order.Booked, order.EntryTick)
+	var resolved []any
+	for _, order := range s.Resolved {
+		resolved = append(resolved, order.ID, order.Estimated, order.Booked, order.EntryTick)
 	}
 	text, err := core.Encode([]any{
 		b.Accounts, b.Open, fallback, b.Policy, append([]core.Anomaly{}, b.OutcomeAnomalies...), b.Strategy,
 		s.Strategy.Seen, s.Tick, s.LastPrice, s.Kernel.Holding, s.Config, s.Specs, r.Stopped, r.Incomplete, r.SettledMS,
-		r.OrderIDs, estimates,
+		r.OrderIDs, resolved,
 	})
 	a.Must(err)
 	return string(text)

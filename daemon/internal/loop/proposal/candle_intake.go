@@ -54,6 +54,7 @@ func (c *Collector) addCandles(obs *core.Observation, closed []candle.Candle, st
 	c.takeSeries(&c.latest)
 	if c.Live {
 		c.latest.LengthMS = c.IntervalMS
+		c.latest.Stale = c.latest.Stale || c.mayHaveTraded(closed[newest])
 		c.awaitResponse(obs.MS)
 	}
 	unseen := firstAfter(closed, own.LastSeen(c.IntervalMS))
@@ -66,6 +67,13 @@ func (c *Collector) addCandles(obs *core.Observation, closed []candle.Candle, st
 		c.latest.Missed = append(c.latest.Missed, recorded(bar))
 	}
 	obs.Candles = &c.latest
+}
+
+// mayHaveTraded reports whether a live candle may have had its trade already. A change of the logic version
+// forgets which candles were answered, and an upgrade often follows a sale, which the candle would buy back.
+func (c *Collector) mayHaveTraded(bar candle.Candle) bool {
+	trades := c.State.Journal.Events
+	return c.State.Strategy.CandleMS == 0 && len(trades) > 0 && trades[len(trades)-1].MS >= bar.MS+c.IntervalMS
 }
 
 // firstAfter returns the index of the first candle that opened after the Unix time ms, or the number

@@ -52,9 +52,9 @@ func (r *Replayer) follow(raw *ledger.Record) error {
 	if books != nil {
 		r.followBooks(rec, books)
 	}
-	r.State.Resolved, err = estimatesAfter(&before, rec)
+	r.State.Resolved, err = resolvedAfter(&before, rec)
 	if errors.Is(err, records.ErrOtherFormat) { // The books hold without it, and a start must not fail for a fee.
-		r.State.Resolved = before.Estimates()
+		r.State.Resolved = carried(before.Resolved)
 	} else if err != nil {
 		return err
 	}
@@ -76,18 +76,18 @@ func (r *Replayer) followBooks(rec *records.Record, books *core.Books) {
 	r.State = r.State.Named(rec.Seq, rec.OrderID()).Authorized(rec.Seq)
 }
 
-// estimatesAfter returns the orders whose estimated cost still awaits its correction after a record. The
-// books don't list them, and without them the estimate would stand for ever.
-func estimatesAfter(before *core.State, rec *records.Record) ([]core.ResolvedOrder, error) {
+// resolvedAfter returns State.Resolved after a record, because the books don't list those orders. Without
+// them, an estimated cost would stand for ever, and a restore would book a manually resolved sale again.
+func resolvedAfter(before *core.State, rec *records.Record) ([]core.ResolvedOrder, error) {
 	switch rec.Kind {
 	case ledger.KindOutcome:
 		out, err := records.As[core.Outcome](rec)
-		if err != nil || !out.Estimated {
-			return before.Estimates(), err
+		if err != nil || !out.Estimated && out.Resolution == nil {
+			return carried(before.Resolved), err
 		}
-		// If today's rules can't book the outcome, next is the state before it, and the estimate stands.
+		// If today's rules can't book the outcome, next is the state before it, and an estimate stands.
 		next, _ := core.ApplyOutcome(*before, out)
-		return next.Estimates(), nil
+		return carried(next.Resolved), nil
 	case ledger.KindCommand:
 		var c struct {
 			Correction struct{ ID string }
@@ -96,12 +96,22 @@ func estimatesAfter(before *core.State, rec *records.Record) ([]core.ResolvedOrd
 		err := rec.Decode(&c)
 		// Adopted books may have any correction already.
 		corrected := func(order core.ResolvedOrder) bool { return order.ID == c.Correction.ID || c.Opening != nil }
-		return slices.DeleteFunc(before.Estimates(), corrected), err
+		return slices.DeleteFunc(carried(before.Resolved), corrected), err
 	}
-	return before.Estimates(), nil
+	return carried(before.Resolved), nil
 }
 
-// followSnapshot reads the books, the pending estimates and the journal of past trades from a snapshot of
+// carried returns a copy of another version's resolved orders, in which no manual resolution awaits the
+// venue's report. The books may have the correction from that report already.
+func carried(orders []core.ResolvedOrder) (all []core.ResolvedOrder) {
+	for _, order := range orders {
+		order.Verified = !order.Estimated
+		all = append(all, order)
+	}
+	return all
+}
+
+// followSnapshot reads the books, the resolved orders and the journal of past trades from a snapshot of
 // another logic version. If the snapshot has no journal, the trades before it are unknown.
 func (r *Replayer) followSnapshot(rec *records.Record) error {
 	var snapshot struct {
@@ -120,8 +130,7 @@ func (r *Replayer) followSnapshot(rec *records.Record) error {
 	// Nothing may carry over from earlier records, because a start reads none of them.
 	r.State.RegularMS = state.RegularMS
 	r.State.Request = state.Request.current()
-	r.State.Resolved = state.Resolved
-	r.State.Resolved = r.State.Estimates()
+	r.State.Resolved = carried(state.Resolved)
 	switch {
 	case state.Journal != nil:
 		r.State.Journal = *state.Journal
