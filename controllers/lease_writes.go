@@ -108,6 +108,7 @@ func (a *applier) writeCommands(
 	ctx context.Context, lease *coordinationv1.Lease, account string,
 ) (done status.Result) {
 	commands := a.plan.Commands
+	commands.Generation = a.observed.TauDaemon.Generation
 	commands.BanSerial = a.observed.BanSerial(commands.ReduceOnly)
 	want, err := desired.BuildLeaseCommands(a.observed.TauDaemon, lease.UID, account, commands, a.plan.PublishHead)
 	if err != nil {

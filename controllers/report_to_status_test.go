@@ -50,7 +50,7 @@ func TestReleaseReachesTheLeaseAndLeavesTheDaemonsPartAlone(t *testing.T) {
 	w.annotate(v1alpha1.AnnotationVerb, "7 resume q1")
 	w.settle()
 	after := w.lease()
-	if got := after.Annotations[v1alpha1.AnnotationCommands]; got != `{"verb":"7 resume q1"}` {
+	if got := after.Annotations[v1alpha1.AnnotationCommands]; got != `{"generation":1,"verb":"7 resume q1"}` {
 		t.Errorf("expected the command, found %q", got)
 	}
 	if got := w.resource().Generation; got != generation {
@@ -62,8 +62,8 @@ func TestReleaseReachesTheLeaseAndLeavesTheDaemonsPartAlone(t *testing.T) {
 	}
 	w.annotate(v1alpha1.AnnotationVerb, "")
 	w.settle()
-	if got, found := w.lease().Annotations[v1alpha1.AnnotationCommands]; found {
-		t.Errorf("expected no commands, found %q", got)
+	if got := w.lease().Annotations[v1alpha1.AnnotationCommands]; got != `{"generation":1}` {
+		t.Errorf("expected no command, found %q", got)
 	}
 }
 
@@ -83,7 +83,7 @@ func TestApprovalTravelsBesideAControlCommand(t *testing.T) {
 	w.annotate(v1alpha1.AnnotationDeny, "77ab bob")
 	w.annotate(v1alpha1.AnnotationVerb, "7 resume q1")
 	w.settle()
-	const commands = `{"verb":"7 resume q1","approve":"3f9c ada","deny":"77ab bob"}`
+	const commands = `{"generation":1,"verb":"7 resume q1","approve":"3f9c ada","deny":"77ab bob"}`
 	if got := w.lease().Annotations[v1alpha1.AnnotationCommands]; got != commands {
 		t.Errorf("expected the command, the approval and the denial, found %q", got)
 	}

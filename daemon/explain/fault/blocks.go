@@ -145,8 +145,14 @@ var blocks = map[Code]Row{
 	reason.ChangePending: {
 		Consequence: buysNothing,
 		Cause:       "the agent waits for the operator to pass on a change to its resource",
-		Remedy:      "if this lasts, check that the operator is running, and is as new as the daemon",
+		Remedy:      "if this lasts, check that the operator is running",
 		Help:        "That change is a deletion, a suspension, an edit or a command. The agent can still sell.",
+	},
+	reason.ResourceUnreadable: {
+		Consequence: buysNothing,
+		Cause:       "the daemon can't read its own TauDaemon, which it must check before each buy",
+		Remedy:      "if this lasts, check the daemon's access to the Kubernetes API server",
+		Help:        "An operator that is older than the daemon does not grant that access. The agent can still sell.",
 	},
 	reason.NotArchived: {
 		Consequence: buysNothing,

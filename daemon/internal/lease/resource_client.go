@@ -8,17 +8,14 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Resource is the part of the agent's TauDaemon that shows whether the operator has seen the user's
-// last change. It has no other fields, so that a malformed setting can't make it unreadable.
+// Resource is the part of the agent's TauDaemon that shows the user's last change.
+// It has no other fields, so that a malformed setting can't make it unreadable.
 type Resource struct {
 	metav1.ObjectMeta `json:"metadata"`
 
 	Spec struct {
 		Suspend bool `json:"suspend"`
 	} `json:"spec"`
-	Status struct {
-		ObservedGeneration int64 `json:"observedGeneration"`
-	} `json:"status"`
 }
 
 // Resource implements API. The request has no resourceVersion, so the read is consistent.

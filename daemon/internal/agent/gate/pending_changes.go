@@ -3,7 +3,6 @@ package gate
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -21,20 +20,20 @@ import (
 //
 //   - Just before each buy is submitted, the daemon reads its own resource. If the resource has such a change,
 //     or can't be read, the buy is not submitted.
-//   - A change then blocks all buys until a read no longer finds it, and so does a missing permission. Any
-//     other failure blocks nothing, so that the signal gets another try.
+//   - All buys are then blocked until a read succeeds and finds no such change. The status shows the block,
+//     and the signal waits for its end, as for any other transient fault.
 //
 // Otherwise the resource is never read, so an idle fleet puts no load on the API server.
 
-// rereadInterval is the least time between two reads while buys are blocked, and the timeout of each.
+// rereadInterval is the least time between two reads while buys are blocked.
 const rereadInterval = 5 * time.Second
 
 // pendingChanges is the gate for that rule.
 type pendingChanges struct {
 	deps *loop.Deps
 	read func(context.Context) (*lease.Resource, error)
-	// change describes the undelivered change that the last read has found, or is "".
-	change string
+	// found is the block that follows from the last read, or the zero Block.
+	found core.Block
 	// rereadAt is the earliest time of the next read while buys are blocked, by Clock.Boot.
 	rereadAt time.Duration
 }
@@ -43,48 +42,49 @@ var _ loop.SlowGate = (*pendingChanges)(nil)
 
 // confirmBuy is loop.Deps.ConfirmBuy.
 func (g *pendingChanges) confirmBuy(ctx context.Context, s loop.RunStatus) error {
-	switch err := g.check(ctx, s); {
-	case err != nil:
-		return fmt.Errorf("the agent's resource can't be read: %w", err)
-	case g.change != "":
-		return errors.New(g.change)
+	g.found = g.check(ctx, s)
+	switch {
+	case g.found.Code == reason.ResourceUnreadable:
+		return errors.New("the agent's resource can't be read: " + g.found.Detail)
+	case g.found.Code != "":
+		return errors.New(g.found.Detail)
 	case g.deps.Leadership.Commands().ReduceOnly: // It has delivered a change since the tick began.
 		return errors.New("the operator has just stopped all buys")
 	}
 	return nil
 }
 
-// check reads the resource, and updates g.change.
-func (g *pendingChanges) check(ctx context.Context, s loop.RunStatus) error {
+// check reads the resource, and returns the block that follows, or the zero Block.
+func (g *pendingChanges) check(ctx context.Context, s loop.RunStatus) core.Block {
+	pending := func(change string) core.Block { return core.Block{Code: reason.ChangePending, Detail: change} }
 	r, err := g.read(ctx)
 	switch {
 	case apierrors.IsNotFound(err):
-		g.change = "the agent was deleted"
+		return pending("the agent was deleted")
 	case apierrors.IsForbidden(err):
-		g.change = "the daemon can't check that, because its Role does not let it get its TauDaemon"
+		return core.Block{Code: reason.ResourceUnreadable, Detail: "the daemon's Role does not let it get its TauDaemon"}
 	case err != nil:
-		return err
-	// These two count even if the operator has seen them, because its commands may be late.
+		return core.Block{Code: reason.ResourceUnreadable, Detail: core.Clip(err.Error())}
+	// These two count even if the operator has delivered them, because it bans no buys on paper.
 	case r.DeletionTimestamp != nil:
-		g.change = "the agent is being deleted"
+		return pending("the agent is being deleted")
 	case r.Spec.Suspend:
-		g.change = "spec.suspend is true"
+		return pending("spec.suspend is true")
 	case s.IsNewCommand(r.Annotations[v1alpha1.AnnotationVerb]):
-		g.change = "the agent was given a command"
-	case r.Generation != r.Status.ObservedGeneration:
-		g.change = "the agent's manifest was edited"
-	default:
-		g.change = ""
+		return pending("the agent was given a command")
+	// status.observedGeneration would not do, because it advances even if the commands are late or lost.
+	case r.Generation != g.deps.Leadership.Commands().Generation:
+		return pending("the agent's manifest was edited")
 	}
-	return nil
+	return core.Block{}
 }
 
 // Block implements loop.Gate. Once the operator forbids buys itself, this gate has nothing to add.
 func (g *pendingChanges) Block() core.Block {
-	if g.change == "" || g.deps.Leadership.Commands().ReduceOnly {
+	if g.deps.Leadership.Commands().ReduceOnly {
 		return core.Block{}
 	}
-	return core.Block{Code: reason.ChangePending, Detail: g.change}
+	return g.found
 }
 
 // RetryAt implements loop.SlowGate.
@@ -102,10 +102,11 @@ func (g *pendingChanges) Prepare(ctx context.Context, s loop.RunStatus) {
 	}
 }
 
-// Retry implements loop.SlowGate.
+// Retry implements loop.SlowGate. Its read gets less time than a buy's usually does, so that a slow API
+// server can't end the block and then fail the next buy.
 func (g *pendingChanges) Retry(ctx context.Context, s loop.RunStatus) {
-	ctx, cancel := g.deps.Clock.WithTimeout(ctx, rereadInterval)
+	ctx, cancel := g.deps.Clock.WithTimeout(ctx, min(g.deps.Config.Tick.Deadline/2, rereadInterval))
 	defer cancel()
-	_ = g.check(ctx, s) // After a failure, buys stay blocked.
+	g.found = g.check(ctx, s)
 	g.rereadAt = g.deps.Clock.Boot() + rereadInterval
 }

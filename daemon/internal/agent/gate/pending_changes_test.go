@@ -16,7 +16,12 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/internal/config"
 	"github.com/taudaemon/taudaemon/daemon/internal/lease"
+	"github.com/taudaemon/taudaemon/daemon/internal/loop/proposal"
+	"github.com/taudaemon/taudaemon/daemon/internal/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/internal/strategy"
 	"github.com/taudaemon/taudaemon/daemon/test/agenttest"
 )
 
@@ -42,19 +47,22 @@ func (p *pod) annotate(command string) {
 }
 
 func TestUndeliveredChangeBlocksBuysUntilItIsGone(t *testing.T) {
-	for detail, change := range map[string]func(*pod){
-		"the agent is being deleted":      func(p *pod) { p.resource.DeletionTimestamp = &metav1.Time{} },
-		"spec.suspend is true":            func(p *pod) { p.resource.Spec.Suspend = true },
-		"the agent's manifest was edited": func(p *pod) { p.resource.Generation++ },
-		"the agent was given a command":   func(p *pod) { p.annotate("1700000000 pause") },
-		"the agent was deleted": func(p *pod) {
+	pending := func(detail string) core.Block { return core.Block{Code: reason.ChangePending, Detail: detail} }
+	unread := func(detail string) core.Block { return core.Block{Code: reason.ResourceUnreadable, Detail: detail} }
+	for block, change := range map[core.Block]func(*pod){
+		pending("the agent is being deleted"):      func(p *pod) { p.resource.DeletionTimestamp = &metav1.Time{} },
+		pending("spec.suspend is true"):            func(p *pod) { p.resource.Spec.Suspend = true },
+		pending("the agent's manifest was edited"): func(p *pod) { p.resource.Generation++ },
+		pending("the agent was given a command"):   func(p *pod) { p.annotate("1700000000 pause") },
+		pending("the agent was deleted"): func(p *pod) {
 			p.err = apierrors.NewNotFound(schema.GroupResource{}, "eth")
 		},
-		"the daemon can't check that, because its Role does not let it get its TauDaemon": func(p *pod) {
+		unread("the daemon's Role does not let it get its TauDaemon"): func(p *pod) {
 			p.err = apierrors.NewForbidden(schema.GroupResource{}, "eth", errors.New("no rule"))
 		},
+		unread("context deadline exceeded"): func(p *pod) { p.err = context.DeadlineExceeded },
 	} {
-		t.Run(detail, func(t *testing.T) {
+		t.Run(block.Detail, func(t *testing.T) {
 			p := newPod(t)
 			change(p)
 			p.Start()
@@ -66,7 +74,7 @@ func TestUndeliveredChangeBlocksBuysUntilItIsGone(t *testing.T) {
 				Anomalies       []core.AnomalyCode
 			}
 			// One read stops the buy, and then there is one every five seconds.
-			want := result{Outcomes: 1, Reads: 5, Blocks: []core.Block{{Code: reason.ChangePending, Detail: detail}}}
+			want := result{Outcomes: 1, Reads: 5, Blocks: []core.Block{block}}
 			got := result{p.Holding(), len(p.Outcomes()), p.reads, p.LastTick().Obs.Blocks, p.Anomalies(0)}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("-want +got:\n%s", diff)
@@ -88,7 +96,7 @@ func TestUndeliveredChangeBlocksBuysUntilItIsGone(t *testing.T) {
 func TestDeliveredChangeBlocksNoBuy(t *testing.T) {
 	p := newPod(t)
 	p.resource.Generation = 7
-	p.resource.Status.ObservedGeneration = 7
+	p.Lease.Command.Generation = 7
 	p.Lease.Give(controlcmd.Resume, "q1")
 	p.annotate(p.Lease.Command.Verb)
 	p.Start()
@@ -154,14 +162,14 @@ func TestPendingChangeEndsBetweenTicks(t *testing.T) {
 	p.resource.Generation++
 	p.Start()
 	p.Tick(5)
-	p.resource.Status.ObservedGeneration++
+	p.Lease.Command.Generation++
 	p.Idle(time.Minute)
 	if blocks := p.Loop.Status().CurrentBlocks(); len(blocks) != 0 {
 		t.Errorf("want no block, got %v", blocks)
 	}
 }
 
-func TestUnreadableResourceCostsOnlyThatTry(t *testing.T) {
+func TestOneFailedReadDelaysTheBuyOnlyBriefly(t *testing.T) {
 	p := newPod(t)
 	p.err = errors.New("too many requests")
 	p.Start()
@@ -174,6 +182,87 @@ func TestUnreadableResourceCostsOnlyThatTry(t *testing.T) {
 	p.Until("a buy", 3, p.Holding)
 	if got := p.Anomalies(0); len(got) != 0 {
 		t.Errorf("want no anomaly, got %v", got)
+	}
+}
+
+const day = 24 * time.Hour
+
+// dailyLong is a strategy that wants long, and the source of its daily candles.
+type dailyLong struct {
+	clock  *agenttest.Clock
+	lastMS int64
+	asked  int
+}
+
+func (*dailyLong) WantsHistory() bool { return false }
+
+func (d *dailyLong) Ask(context.Context, *strategy.Request) core.Proposal {
+	d.asked++
+	return core.Proposal{Want: core.Long}
+}
+
+func (*dailyLong) Arrived() <-chan struct{} { return nil }
+
+func (d *dailyLong) Ready() bool { return d.newestMS() > d.lastMS }
+
+func (d *dailyLong) newestMS() int64 { return d.clock.Now().Truncate(day).Add(-day).UnixMilli() }
+
+func (d *dailyLong) Closed(int64) (closed []candle.Candle, stale bool, err error) {
+	const price = 100 * fixed.One
+	if d.Ready() {
+		d.lastMS = d.newestMS()
+		closed = []candle.Candle{{MS: d.lastMS, Open: price, High: price, Low: price, Close: price}}
+	}
+	return closed, false, nil
+}
+
+func TestDailySignalWaitsForTheEndOfTheBlock(t *testing.T) {
+	for name, fault := range map[string]func(*pod){
+		"an edit":   func(p *pod) { p.resource.Generation++ },
+		"an outage": func(p *pod) { p.err = errors.New("connection refused") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPod(t)
+			p.Spec += "market: ETH/USD\ntick: {interval: 24h}\n" +
+				"strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}, history: 1, candles: Kraken}\n"
+			daily := &dailyLong{clock: p.Clock}
+			p.Strategy = daily
+			p.NewCandles = func(*config.Config, *core.State) proposal.Candles { return daily }
+			p.Start()
+			p.Clock.Advance(p.Clock.Now().Truncate(day).Add(day).Sub(p.Clock.Now()))
+			fault(p)
+			p.Tick(1)
+			p.Idle(time.Hour)
+			if got := p.Outcomes(); len(got) != 1 || !got[0].NotSent {
+				t.Fatalf("want one unsent buy, got %+v", got)
+			}
+			p.Lease.Command.Generation = p.resource.Generation
+			p.err = nil
+			p.Idle(time.Minute)
+			if !p.Holding() || daily.asked != 1 {
+				t.Errorf("want a buy from one request, got %d requests and %+v", daily.asked, p.Outcomes())
+			}
+			p.CheckReplay()
+		})
+	}
+}
+
+func TestRereadHasHalfOfTheTicksDeadline(t *testing.T) {
+	p := newPod(t)
+	p.Spec += "tick: {deadline: 1s}\n"
+	var latest, ofRead time.Duration
+	p.Time.Within = func(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+		latest = timeout
+		return ctx, func() {}
+	}
+	p.GateInputs.Resource = func(context.Context) (*lease.Resource, error) {
+		ofRead = latest
+		return nil, context.DeadlineExceeded
+	}
+	p.Start()
+	p.Tick(10)
+	if want := 500 * time.Millisecond; ofRead != want {
+		t.Errorf("want a timeout of %v, got %v", want, ofRead)
 	}
 }
 

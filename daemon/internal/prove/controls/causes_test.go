@@ -539,6 +539,10 @@ var causes = []cause{
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.ChangePending}} },
 	},
 	{
+		name: "resource unreadable", parts: "blocks", blocks: reason.ResourceUnreadable,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.ResourceUnreadable}} },
+	},
+	{
 		name: "not archived", parts: "blocks", blocks: reason.NotArchived,
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.NotArchived}} },
 	},
