@@ -82,9 +82,11 @@ func TestRolloutIgnoresLiveSettings(t *testing.T) {
 		"logLevel": {func(s *v1alpha1.TauDaemonSpec) { s.LogLevel = "debug" },
 			[]string{"apply Lease", "apply Role", "apply StatefulSet", "patch status TauDaemon"}},
 		"onStop": {func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten },
-			[]string{"patch TauDaemon", "apply Role", "apply StatefulSet", "patch status TauDaemon"}},
+			[]string{"patch TauDaemon", "apply Lease", "apply Role", "apply StatefulSet", "patch status TauDaemon"}},
 		"onDelete": {func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete },
-			[]string{"apply Role", "apply StatefulSet", "apply PersistentVolumeClaim", "patch status TauDaemon"}},
+			[]string{
+				"apply Lease", "apply Role", "apply StatefulSet", "apply PersistentVolumeClaim", "patch status TauDaemon",
+			}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -37,8 +37,8 @@ type Candles struct {
 	WarmUp WarmUp `json:"warm_up,omitzero"`
 	// Stale is true if the newest candle closed too long ago for an entry, or if Late is set.
 	Stale bool `json:"stale,omitempty"`
-	// Late names an additional candle series (strategy.series) whose latest candle is missing, and
-	// the cause.
+	// Late is any other reason why the candle can't buy: an additional series (strategy.series) lacks its
+	// latest candle, or a position was sold since the close.
 	Late string `json:"late,omitempty"`
 }
 

@@ -152,7 +152,7 @@ var blocks = map[Code]Row{
 		Consequence: buysNothing,
 		Cause:       "the daemon can't read its own TauDaemon, which it must check before each buy",
 		Remedy:      "if this lasts, check the daemon's access to the Kubernetes API server",
-		Help:        "An operator that is older than the daemon does not grant that access. The agent can still sell.",
+		Help:        "An operator before version 0.8.0 does not grant that access. The agent can still sell.",
 	},
 	reason.NotArchived: {
 		Consequence: buysNothing,

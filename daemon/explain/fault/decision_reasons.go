@@ -8,7 +8,8 @@ var signals = []Entry{
 	{reason.FellThroughStop, "While the buy was waiting, the price fell to its proposed stop. The buy is " +
 		"cancelled."},
 	{reason.StaleCandle, "The signal came too long after its candle closed, for example because the daemon has " +
-		"just started, or data in `strategy.series` is late. The agent waits for the next candle."},
+		"just started, or data in `strategy.series` is late. The code also appears if the agent has sold since " +
+		"the candle closed. The agent waits for the next candle."},
 	{reason.DuplicateProposal, "The agent has already received a signal with this ID."},
 	{reason.PriceRoseTooFar, "The signal's first buy order got nothing, and the price then rose by more than 1 %. " +
 		"Send a new `long` if you want to buy at the new price."},

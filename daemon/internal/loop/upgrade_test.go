@@ -15,6 +15,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/internal/audit"
 	"github.com/taudaemon/taudaemon/daemon/internal/config"
@@ -295,15 +296,37 @@ func TestUpgradeAfterASaleBuysOnlyOnTheNextCandle(t *testing.T) {
 	}
 	a.Crash()
 	future(a.Agent, a.State().Books())
+	for _, want := range []core.Want{"", core.Long} { // The first process gets no response.
+		a.want = func(*strategy.Request) core.Want { return want }
+		a.Start()
+		for range 3 {
+			a.tickNow()
+		}
+		if n := len(a.Outcomes()); n != 2 {
+			t.Errorf("want no second buy on that candle, got %d orders", n)
+		}
+		if got := a.asked[len(a.asked)-1].May.Why; got != explain.SoldSinceCandle {
+			t.Errorf("want the strategy told %q, got %q", explain.SoldSinceCandle, got)
+		}
+		a.Stop()
+	}
 	a.Start()
-	for range 3 {
-		a.tickNow()
-	}
-	if n := len(a.Outcomes()); n != 2 {
-		t.Errorf("want no second buy on that candle, got %d orders", n)
-	}
 	a.Until("a buy on the next candle", 1, a.Holding)
 	a.CheckReplay()
+}
+
+func TestUpgradeAfterAnEarlierSaleStillBuysOnTheNewestCandle(t *testing.T) {
+	t.Parallel()
+	a := newCandleAgent(t, core.Long, "risk: {cooldownTicks: 0, takeProfitBps: 100}")
+	a.Tick(1)
+	a.Price = agenttest.At("102")
+	for range 4 {
+		a.tickNow()
+	}
+	a.Crash()
+	future(a.Agent, a.State().Books())
+	a.Start()
+	a.Until("a buy", 1, a.Holding)
 }
 
 // A restore from the archive takes each order that the state doesn't name for one that the ledger lacks.

@@ -24,7 +24,7 @@ var quotesOutside = []reason.Code{reason.StalePrices, reason.BalancesUnknown, re
 // passingFaults lists the blocks that usually end by themselves within seconds.
 var passingFaults = []reason.Code{
 	reason.StalePrices, reason.BalancesUnknown, reason.MarketClosed, reason.Reconciling, reason.LeaseAtRisk,
-	reason.AnomalyDetected, reason.FailureEcho, reason.Warning, reason.EngineStarting,
+	reason.AnomalyDetected, reason.FailureEcho, reason.Warning, reason.EngineStarting, reason.ResourceUnreadable,
 }
 
 // forModel returns a block without what is meant for the owner. It moves any text from outside to quotes.

@@ -24,7 +24,7 @@ var loosens = regexp.MustCompile(`(?i)\b(raise|increase|loosen|relax|widen|disab
 // passingFault matches the blocks that deny no long at once.
 var passingFault = regexp.MustCompile(
 	`^(StalePrices|BalancesUnknown|MarketClosed|Reconciling|LeaseAtRisk|AnomalyDetected|FailureEcho|Warning|` +
-		`EngineStarting)$`)
+		`EngineStarting|ResourceUnreadable)$`)
 
 func TestNoReasonAdvisesAModelToLoosenALimit(t *testing.T) {
 	r := newRig(t, "risk: {maxLossPerDay: '30', maxTotalLoss: '150'}")

@@ -227,14 +227,14 @@ func podsNeedsAreKept(f *floor) {
 	elsewhere := newFloor(f.T, f.admin)
 	sell := "To sell now, run kubectl tau flatten eth -n " + td.Namespace +
 		". To keep the coins instead, add --keep-coins"
-	const later = ", so delete that only once the agent is gone or Suspended. "
+	const later = ". Delete it once the agent is gone, or runs without it. "
 	feed := &corev1.Secret{ObjectMeta: f.named("feed")}
 	for _, c := range []struct {
 		object  client.Object
 		refusal string
 	}{
-		{feed, "needs this Secret" + later + "To replace its content, add --dry-run=client -o yaml | " +
-			"kubectl apply -f - to kubectl create secret. " + sell},
+		{feed, "needs this Secret" + later + "To replace its content, run kubectl create secret ... " +
+			"--dry-run=client -o yaml | kubectl apply -f -. " + sell},
 		{claim("tau"), "needs this PersistentVolumeClaim" + later + sell},
 		{claim("eth-taud"), ""},
 		{&corev1.Secret{ObjectMeta: f.named("sealed"), Immutable: new(true)}, ""},
@@ -255,7 +255,8 @@ func podsNeedsAreKept(f *floor) {
 	f.check(f.admin.Delete(f.Context(), td))
 	f.expect("while a deletion waits", "set spec.suspend to false", f.deletes(f.admin, feed))
 	f.check(f.admin.Status().Patch(f.Context(), td, merge(`{"status":{`+flat+`}}`)))
-	f.expect("until the operator has confirmed the sale", "may have bought since", f.deletes(f.admin, feed))
+	f.expect("until the operator has confirmed the sale", "To stop the agent, delete or suspend it",
+		f.deletes(f.admin, feed))
 	f.check(f.admin.Patch(f.Context(), td, merge(abandon)))
 	f.expect("after the agent", "", f.deletes(f.admin, feed))
 }

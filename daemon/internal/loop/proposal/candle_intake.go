@@ -3,8 +3,11 @@ package proposal
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/rules"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/internal/market/candle"
 )
 
@@ -54,7 +57,10 @@ func (c *Collector) addCandles(obs *core.Observation, closed []candle.Candle, st
 	c.takeSeries(&c.latest)
 	if c.Live {
 		c.latest.LengthMS = c.IntervalMS
-		c.latest.Stale = c.latest.Stale || c.mayHaveTraded(closed[newest])
+		if c.wouldBuyBack(closed[newest]) {
+			c.latest.Stale = true
+			c.latest.Late = explain.SoldSinceCandle
+		}
 		c.awaitResponse(obs.MS)
 	}
 	unseen := firstAfter(closed, own.LastSeen(c.IntervalMS))
@@ -69,11 +75,15 @@ func (c *Collector) addCandles(obs *core.Observation, closed []candle.Candle, st
 	obs.Candles = &c.latest
 }
 
-// mayHaveTraded reports whether a live candle may have had its trade already. A change of the logic version
-// forgets which candles were answered, and an upgrade often follows a sale, which the candle would buy back.
-func (c *Collector) mayHaveTraded(bar candle.Candle) bool {
-	trades := c.State.Journal.Events
-	return c.State.Strategy.CandleMS == 0 && len(trades) > 0 && trades[len(trades)-1].MS >= bar.MS+c.IntervalMS
+// wouldBuyBack reports whether a live candle is asked about again after a sale that followed its close. A
+// change of the logic version forgets which candles were answered, and an upgrade often follows a sale.
+func (c *Collector) wouldBuyBack(bar candle.Candle) bool {
+	if seen := c.State.Strategy.CandleMS; seen != 0 && seen < bar.MS {
+		return false // The candle is known to be new.
+	}
+	return slices.ContainsFunc(c.State.Journal.Events, func(e rules.Event) bool {
+		return e.Kind&(rules.Won|rules.Lost) != 0 && e.MS >= bar.MS+c.IntervalMS
+	})
 }
 
 // firstAfter returns the index of the first candle that opened after the Unix time ms, or the number
