@@ -199,7 +199,8 @@ func statusDecides(f *floor) {
 
 			key := f.create(&corev1.Secret{ObjectMeta: f.named("kraken")})
 			f.expect("namespace", c.refusal, f.deletes(f.admin, f.namespace))
-			f.expect("orphan", c.refusal, f.deletes(f.admin, td, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+			f.expect("orphan", c.refusal,
+				f.deletes(f.admin, td, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 			f.expect("orphan all", c.refusal, func() error {
 				return f.admin.DeleteAllOf(f.Context(), td, client.InNamespace(td.Namespace), client.DryRunAll,
 					client.PropagationPolicy(metav1.DeletePropagationOrphan))

@@ -247,25 +247,6 @@ func TestDailySignalWaitsForTheEndOfTheBlock(t *testing.T) {
 	}
 }
 
-func TestRereadHasHalfOfTheTicksDeadline(t *testing.T) {
-	p := newPod(t)
-	p.Spec += "tick: {deadline: 1s}\n"
-	var latest, ofRead time.Duration
-	p.Time.Within = func(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
-		latest = timeout
-		return ctx, func() {}
-	}
-	p.GateInputs.Resource = func(context.Context) (*lease.Resource, error) {
-		ofRead = latest
-		return nil, context.DeadlineExceeded
-	}
-	p.Start()
-	p.Tick(10)
-	if want := 500 * time.Millisecond; ofRead != want {
-		t.Errorf("want a timeout of %v, got %v", want, ofRead)
-	}
-}
-
 func TestExitNeverReadsTheResource(t *testing.T) {
 	p := newPod(t)
 	p.Start()
@@ -279,25 +260,27 @@ func TestExitNeverReadsTheResource(t *testing.T) {
 	}
 }
 
-func TestReadLeavesTheBuyAQuarterOfTheTicksRemainingTime(t *testing.T) {
+// The read before a buy leaves it a quarter of the tick's remaining time. A later read has half of the deadline.
+func TestReadsHaveAShareOfTheTicksDeadline(t *testing.T) {
 	p := newPod(t)
 	p.Spec += "tick: {deadline: 1s}\n"
-	var latest, ofRead time.Duration
+	var latest time.Duration
+	var timeouts []time.Duration
 	p.Time.Within = func(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 		latest = timeout
 		return ctx, func() {}
 	}
 	p.GateInputs.Resource = func(context.Context) (*lease.Resource, error) {
-		ofRead = latest
-		return &p.resource, nil
+		timeouts = append(timeouts, latest)
+		return nil, context.DeadlineExceeded
 	}
 	p.Start()
 	p.Price = func(uint64) string {
 		p.Clock.Advance(200 * time.Millisecond)
 		return "100"
 	}
-	p.Until("a buy", 5, p.Holding)
-	if want := 600 * time.Millisecond; ofRead != want {
-		t.Errorf("want a timeout of %v, got %v", want, ofRead)
+	p.Until("the second read", 5, func() bool { return len(timeouts) == 2 })
+	if diff := cmp.Diff([]time.Duration{600 * time.Millisecond, 500 * time.Millisecond}, timeouts); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
 	}
 }
