@@ -85,7 +85,8 @@ func TestRolloutIgnoresLiveSettings(t *testing.T) {
 			[]string{"patch TauDaemon", "apply Lease", "apply Role", "apply StatefulSet", "patch status TauDaemon"}},
 		"onDelete": {func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete },
 			[]string{
-				"apply Lease", "apply Role", "apply StatefulSet", "apply PersistentVolumeClaim", "patch status TauDaemon",
+				"apply Lease", "apply Role", "apply StatefulSet", "apply PersistentVolumeClaim",
+				"patch status TauDaemon",
 			}},
 	} {
 		t.Run(name, func(t *testing.T) {
