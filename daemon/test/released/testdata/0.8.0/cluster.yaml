@@ -519,23 +519,23 @@ items:
           Server((host, port), Handler).serve_forever()
   kind: ConfigMap
   metadata:
-    creationTimestamp: "2027-01-09T02:36:08Z"
+    creationTimestamp: "2027-01-09T20:49:43Z"
     name: stubborn
     namespace: release-0-8-0
     resourceVersion: "220"
-    uid: 6e7040f3-4784-45e3-9a15-5f33a4f62e46
+    uid: 0c36ce65-ef1e-408b-9d8d-c48b8c906a8f
 - apiVersion: taudaemon.io/v1alpha1
   kind: RiskPolicy
   metadata:
     annotations:
       kubectl.kubernetes.io/last-applied-configuration: |
         {"apiVersion":"taudaemon.io/v1alpha1","kind":"RiskPolicy","metadata":{"annotations":{},"name":"default","namespace":"release-0-8-0"},"spec":{"allocations":[{"capital":"3000","market":"ETH/USD","name":"simulated-eth","secretRef":{"name":"simulated"}}],"budget":"5000","limits":{"stopLossBps":500}}}
-    creationTimestamp: "2027-01-09T02:36:13Z"
+    creationTimestamp: "2027-01-09T20:49:47Z"
     generation: 1
     name: default
     namespace: release-0-8-0
     resourceVersion: "354"
-    uid: 6a0fe17d-e2fb-4efb-aa31-cb559cff1e65
+    uid: 25e298a1-6cf9-42ba-8d7d-52fecfa19fc1
   spec:
     allocations:
     - capital: "3000"
@@ -550,7 +550,7 @@ items:
     agents:
     - books:
         ledger: live-ETH-USD
-        text: '{"ms":1799462199394,"market":"kraken https://exchange ETHUSD","secret":"simulated","position":{"qty":"2","cost":"201.6","entry":"100","entry_tick":1,"reserve":{"amount":"13.086065818","stop_bps":300,"emergency_bps":200}},"precision":{"step":"0.00000001"},"trade_pnl":"0","realized_pnl":"0","burned":"0","cash":"2798.4","capital":"3000","peak":"3000","day_start":{"day":20827,"equity":"3000","last":"3000"},"quarantine":{"on":false},"open":{"side":"sell","qty":"2","limit":"95.06","ref":"97","trigger":"97","best":"110","expires":1799462204385,"tag":"d32d1397","why":"StopLoss","seq":4,"id":"7a0daebf3f5533fc1a0ca21ad32d1397","tick":1,"stop":{"state":"Working"}},"fallback":{"seq":5,"id":"7a0dae7d54dac42c101539c7d32d1397","qty":"2","limit":"98","ref":"100","best":"110"},"tick":1,"last_price":"100","specs":{"digest":"960fe3539f2a5dbb","kernel":"110111101000011111","words":[null,null,[0,0,0,0,0,0,0],[1,1,0,1],[0,0,0,0,0,0,0,0,0,0,0],[0,0,0,0,0,0,0,0,0,0],null,null,[1,0,1,1,1,0,1,0,0]]}}'
+        text: '{"ms":1799527815511,"market":"kraken https://exchange ETHUSD","secret":"simulated","position":{"qty":"2","cost":"201.6","entry":"100","entry_tick":1,"reserve":{"amount":"13.086065818","stop_bps":300,"emergency_bps":200}},"precision":{"step":"0.00000001"},"trade_pnl":"0","realized_pnl":"0","burned":"0","cash":"2798.4","capital":"3000","peak":"3000","day_start":{"day":20827,"equity":"3000","last":"3000"},"quarantine":{"on":false},"open":{"side":"sell","qty":"2","limit":"95.06","ref":"97","trigger":"97","best":"110","expires":1799527820508,"tag":"98dc1f24","why":"StopLoss","seq":4,"id":"7a0dae0e3ab5511ba843f07d98dc1f24","tick":1,"stop":{"state":"Working"}},"fallback":{"seq":5,"id":"7a0daecb797e7ba43f75625b98dc1f24","qty":"2","limit":"98","ref":"100","best":"110"},"tick":1,"last_price":"100","specs":{"digest":"960fe3539f2a5dbb","kernel":"110111101000011111","words":[null,null,[0,0,0,0,0,0,0],[1,1,0,1],[0,0,0,0,0,0,0,0,0,0,0],[0,0,0,0,0,0,0,0,0,0],null,null,[1,0,1,1,1,0,1,0,0]]}}'
       exposure: "200"
       losses:
         left: "76.999"
@@ -563,11 +563,11 @@ items:
       name: simulated-eth
       pnl: "-1.6"
       pnlToday: "-1.6"
-      reportTime: "2027-01-09T02:36:39Z"
+      reportTime: "2027-01-09T20:50:15Z"
       state: Running
     allocated: "3000"
     conditions:
-    - lastTransitionTime: "2027-01-09T02:36:40Z"
+    - lastTransitionTime: "2027-01-09T20:50:16Z"
       message: the kill switch is set to Off; every agent that this policy covers
         has confirmed that it follows the policy
       observedGeneration: 1
@@ -591,14 +591,14 @@ items:
     annotations:
       kubectl.kubernetes.io/last-applied-configuration: |
         {"apiVersion":"taudaemon.io/v1alpha1","kind":"TauDaemon","metadata":{"annotations":{},"name":"simulated-eth","namespace":"release-0-8-0"},"spec":{"economics":{"capital":"3000","feeBpsBuy":80,"feeBpsSell":80,"slippageBpsLimit":50,"tradeQuantity":"2"},"lease":{"duration":"20s"},"ledger":{"volume":{"size":"64Mi"}},"market":"ETH/USD","mode":"Live","oracle":{"maxAge":"10s","sources":[{"http":{"price":"$.price","time":"$.time","url":"https://exchange/coin/a"},"name":"a"},{"http":{"price":"$.price","time":"$.time","url":"https://exchange/coin/b"},"name":"b"},{"http":{"price":"$.price","time":"$.time","url":"https://exchange/coin/c"},"name":"c"}]},"risk":{"maxDrawdownBps":1500,"maxLossPerDay":"90","maxTotalLoss":"450","stopLossBps":300},"strategy":{"program":{"command":["python3","stubborn.py"],"configMapRef":{"name":"stubborn"},"image":"python:3.13-slim"}},"tick":{"deadline":"5s","interval":"1s"},"venue":{"kraken":{"secretRef":{"name":"simulated"},"url":"https://exchange"}}}}
-    creationTimestamp: "2027-01-09T02:36:13Z"
+    creationTimestamp: "2027-01-09T20:49:49Z"
     finalizers:
     - taudaemon.io/flatten
     generation: 1
     name: simulated-eth
     namespace: release-0-8-0
     resourceVersion: "350"
-    uid: f68fce7a-8c4e-4cbc-884c-afcff507772b
+    uid: 778669ee-6438-41e1-bff8-66bf259c121d
   spec:
     economics:
       burnShareBps: 0
@@ -676,39 +676,39 @@ items:
         url: https://exchange
   status:
     conditions:
-    - lastTransitionTime: "2027-01-09T02:36:40Z"
+    - lastTransitionTime: "2027-01-09T20:50:16Z"
       message: a position is held; buying resumes after the sale (PositionOpen)
       observedGeneration: 1
       reason: PositionOpen
       status: "False"
       type: CanBuy
-    - lastTransitionTime: "2027-01-09T02:36:40Z"
+    - lastTransitionTime: "2027-01-09T20:50:16Z"
       message: the daemon found no fault, and has fresh prices from a, b, c
       observedGeneration: 1
       reason: AsReported
       status: "True"
       type: Healthy
-    - lastTransitionTime: "2027-01-09T02:36:40Z"
+    - lastTransitionTime: "2027-01-09T20:50:16Z"
       message: the ledger has this agent's signature, and the records that the operator
         saw are unchanged
       observedGeneration: 1
       reason: Witnessed
       status: "True"
       type: LedgerConsistent
-    - lastTransitionTime: "2027-01-09T02:36:40Z"
+    - lastTransitionTime: "2027-01-09T20:50:16Z"
       message: the exchange has a stop-loss order to sell 2 ETH if the price falls
         to 97 USD
       observedGeneration: 1
       reason: Working
       status: "True"
       type: Protected
-    - lastTransitionTime: "2027-01-09T02:36:40Z"
+    - lastTransitionTime: "2027-01-09T20:50:16Z"
       message: the agent is running as its manifest specifies
       observedGeneration: 1
       reason: Ready
       status: "True"
       type: Ready
-    - lastTransitionTime: "2027-01-09T02:36:40Z"
+    - lastTransitionTime: "2027-01-09T20:50:16Z"
       message: the pod runs the latest manifest (generation 1)
       observedGeneration: 1
       reason: UpToDate
@@ -719,11 +719,11 @@ items:
       image: localhost/taud:dev
       node: simulated
       pod: simulated-eth-taud-0
-      reportTime: "2027-01-09T02:36:39Z"
+      reportTime: "2027-01-09T20:50:15Z"
       version: v0.8.0+source
     environment: Live
     exchangeStop:
-      orderID: 7a0daebf3f5533fc1a0ca21ad32d1397
+      orderID: 7a0dae0e3ab5511ba843f07d98dc1f24
       quantity: "2"
       state: Working
       trigger: "97"
@@ -731,19 +731,19 @@ items:
       apiKeyID: ec4bff2eda50c4029381a540f41888b4
       books:
         ledger: live-ETH-USD
-        text: '{"ms":1799462199394,"market":"kraken https://exchange ETHUSD","secret":"simulated","position":{"qty":"2","cost":"201.6","entry":"100","entry_tick":1,"reserve":{"amount":"13.086065818","stop_bps":300,"emergency_bps":200}},"precision":{"step":"0.00000001"},"trade_pnl":"0","realized_pnl":"0","burned":"0","cash":"2798.4","capital":"3000","peak":"3000","day_start":{"day":20827,"equity":"3000","last":"3000"},"quarantine":{"on":false},"open":{"side":"sell","qty":"2","limit":"95.06","ref":"97","trigger":"97","best":"110","expires":1799462204385,"tag":"d32d1397","why":"StopLoss","seq":4,"id":"7a0daebf3f5533fc1a0ca21ad32d1397","tick":1,"stop":{"state":"Working"}},"fallback":{"seq":5,"id":"7a0dae7d54dac42c101539c7d32d1397","qty":"2","limit":"98","ref":"100","best":"110"},"tick":1,"last_price":"100","specs":{"digest":"960fe3539f2a5dbb","kernel":"110111101000011111","words":[null,null,[0,0,0,0,0,0,0],[1,1,0,1],[0,0,0,0,0,0,0,0,0,0,0],[0,0,0,0,0,0,0,0,0,0],null,null,[1,0,1,1,1,0,1,0,0]]}}'
+        text: '{"ms":1799527815511,"market":"kraken https://exchange ETHUSD","secret":"simulated","position":{"qty":"2","cost":"201.6","entry":"100","entry_tick":1,"reserve":{"amount":"13.086065818","stop_bps":300,"emergency_bps":200}},"precision":{"step":"0.00000001"},"trade_pnl":"0","realized_pnl":"0","burned":"0","cash":"2798.4","capital":"3000","peak":"3000","day_start":{"day":20827,"equity":"3000","last":"3000"},"quarantine":{"on":false},"open":{"side":"sell","qty":"2","limit":"95.06","ref":"97","trigger":"97","best":"110","expires":1799527820508,"tag":"98dc1f24","why":"StopLoss","seq":4,"id":"7a0dae0e3ab5511ba843f07d98dc1f24","tick":1,"stop":{"state":"Working"}},"fallback":{"seq":5,"id":"7a0daecb797e7ba43f75625b98dc1f24","qty":"2","limit":"98","ref":"100","best":"110"},"tick":1,"last_price":"100","specs":{"digest":"960fe3539f2a5dbb","kernel":"110111101000011111","words":[null,null,[0,0,0,0,0,0,0],[1,1,0,1],[0,0,0,0,0,0,0,0,0,0,0],[0,0,0,0,0,0,0,0,0,0],null,null,[1,0,1,1,1,0,1,0,0]]}}'
       needs:
       - secrets/simulated
       recordedEvents:
         epoch: 1
         number: 1
     ledger:
-      head: 311dca7d9d3a55631ed9a7f28300f89f1e0a0a8e0121bff3cc93264678948d02
-      key: taudaemon.io/ledger/3a95a09eca092729c5d64340a92bf6ab3fe8d6c22dc1cc3a028f046d3e7ffb18+614bd5b9+AWcmFAdQNeVcjiwmU9li9fZobLb2bOLKuZgjhDUWuH5B
-      origin: taudaemon.io/ledger/3a95a09eca092729c5d64340a92bf6ab3fe8d6c22dc1cc3a028f046d3e7ffb18
-      root: cd3410e58214aabfe1e9a07f1e50b8ff8e556daba71051219cfff32f4b5bc10b
-      shortHead: 311dca7d9d3a
-      signature: YUvVuWLX+MsgjS4NSmTWUQ6B9sHiPvAVr1SnMkyuKU+kxrm+uKuToYInH4iBhC6kFcgj2PKIk0LfrLQ97ew6Sfvr+As=
+      head: c02e71babee9ae3e0f70068b27def9f5579094e34525d855645a3a1c0e8fa3fb
+      key: taudaemon.io/ledger/25ee5e8f6311db5e33ee8364230ae8695df79a8a12c087024d2dd388cb5b68e2+32a8a28e+AdPPHJASrOkojcayhjzoNKXsJ3qdnMduG3o+wHLvenn6
+      origin: taudaemon.io/ledger/25ee5e8f6311db5e33ee8364230ae8695df79a8a12c087024d2dd388cb5b68e2
+      root: 56c3540de07210e83d2c4b2b4671ed84b750785eafe51a124cdb7aaf0d8b63db
+      shortHead: c02e71babee9
+      signature: MqiijteXy+Og/1AC1315vvJtPRirBkoeziYKswjvlMArgg+tXcXhHEX2wZ2uzN7bLONOwIdtkNAcZMM5OLDtc9ViWgg=
       size: 6
     losses:
       left: "76.999"
@@ -757,19 +757,19 @@ items:
     operator: taudaemon-system
     policy:
       generation: 1
-      uid: 6a0fe17d-e2fb-4efb-aa31-cb559cff1e65
+      uid: 25e298a1-6cf9-42ba-8d7d-52fecfa19fc1
       verdict: Compliant
     position:
       burned: "0"
       cost: "201.6"
       entryTick: 1
-      id: d32d1397
-      markTime: "2027-01-09T02:36:39Z"
+      id: 98dc1f24
+      markTime: "2027-01-09T20:50:15Z"
       pnl: "-1.6"
       pnlToday: "-1.6"
       quantity: "2"
       realizedPnL: "0"
-      stopConfirmTime: "2027-01-09T02:36:39Z"
+      stopConfirmTime: "2027-01-09T20:50:15Z"
       stopPrice: "97"
       value: "200"
     specs:
@@ -781,13 +781,13 @@ items:
   kind: StatefulSet
   metadata:
     annotations:
-      taudaemon.io/applied-digest: f7c579537089eef768a98cb1b8f44709e65da6c9d6e81031c2baf5abfb0f9f5b
+      taudaemon.io/applied-digest: 857206e8dd05119dbadf2a53eab3dc79dc643a3ba337e4d8882accec2f7c49bb
       taudaemon.io/approved-strategy: '{"spec":{"volumes":[{"name":"program","configMap":{"name":"simulated-eth-strategy-188fc8162c","defaultMode":365}},{"name":"tmp","emptyDir":{"medium":"Memory","sizeLimit":"64Mi"}}],"containers":[{"name":"strategy","image":"python:3.13-slim","command":["python3","stubborn.py"],"workingDir":"/strategy","ports":[{"name":"strategy","containerPort":8082,"protocol":"TCP"}],"env":[{"name":"HOST","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"status.podIP"}}},{"name":"PORT","value":"8082"}],"resources":{"limits":{"memory":"512Mi"},"requests":{"cpu":"20m","memory":"128Mi"}},"volumeMounts":[{"name":"tmp","mountPath":"/tmp"},{"name":"program","readOnly":true,"mountPath":"/strategy"}],"livenessProbe":{"tcpSocket":{"port":2},"initialDelaySeconds":2147483647},"readinessProbe":{"tcpSocket":{"port":8082},"failureThreshold":2147483647},"startupProbe":{"tcpSocket":{"port":8082},"periodSeconds":1,"failureThreshold":1800},"securityContext":{"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true,"allowPrivilegeEscalation":false}}],"terminationGracePeriodSeconds":5,"automountServiceAccountToken":false,"securityContext":{"runAsUser":65532,"runAsGroup":65532,"runAsNonRoot":true,"fsGroup":65532,"fsGroupChangePolicy":"OnRootMismatch","seccompProfile":{"type":"RuntimeDefault"}},"enableServiceLinks":false}}'
       taudaemon.io/approved-template: '{"metadata":{"labels":{"app.kubernetes.io/managed-by":"taudaemon-operator","app.kubernetes.io/name":"taudaemon","taudaemon.io/name":"simulated-eth"},"annotations":{"kubectl.kubernetes.io/default-container":"taud","taudaemon.io/ca":"simulated-eth-taud-ca","taudaemon.io/ledger":"live-ETH-USD","taudaemon.io/strategy-digest":"c35008e0fb9f71d6cc583684c40d93842f3f1d1ad20062fcc060ef2dbdb1e17a","taudaemon.io/strategy-files":"simulated-eth-strategy-188fc8162c","taudaemon.io/template-digest":"583f5f35d9ebc5e9f599324ceb4ac581a6bd5b6306e7868432b3c581d738bb7f"}},"spec":{"volumes":[{"name":"config","configMap":{"name":"simulated-eth-taud-373f628806","defaultMode":292}},{"name":"data","persistentVolumeClaim":{"claimName":"simulated-eth-taud"}},{"name":"token","projected":{"sources":[{"serviceAccountToken":{"expirationSeconds":3600,"path":"token"}},{"configMap":{"name":"kube-root-ca.crt","items":[{"key":"ca.crt","path":"ca.crt"}]}},{"downwardAPI":{"items":[{"path":"namespace","fieldRef":{"apiVersion":"v1","fieldPath":"metadata.namespace"}}]}}],"defaultMode":288}},{"name":"secrets","projected":{"sources":[{"secret":{"name":"simulated","items":[{"key":"allowed-hosts","path":"simulated/allowed-hosts"},{"key":"api-key","path":"simulated/api-key"},{"key":"private-key","path":"simulated/private-key"}],"optional":false}},{"secret":{"name":"simulated","items":[{"key":"allowed-chain","path":"simulated/allowed-chain"},{"key":"allowed-router","path":"simulated/allowed-router"},{"key":"allowed-burn-address","path":"simulated/allowed-burn-address"},{"key":"allowed-markets","path":"simulated/allowed-markets"},{"key":"max-order","path":"simulated/max-order"},{"key":"max-daily-buys","path":"simulated/max-daily-buys"},{"key":"token-decimals","path":"simulated/token-decimals"}],"optional":true}}],"defaultMode":288}},{"name":"certificates","projected":{"sources":[{"configMap":{"name":"simulated-eth-taud-ca","items":[{"key":"operator-ca.pem","path":"operator-ca.pem"}]}}],"defaultMode":292}},{"name":"whole-venue-secret","projected":{"sources":[{"secret":{"name":"simulated","optional":true}},{"secret":{"name":"simulated","items":[{"key":"allowed-hosts","path":"allowed-hosts"},{"key":"api-key","path":"api-key"},{"key":"private-key","path":"private-key"}]}}],"defaultMode":288}}],"containers":[{"name":"taud","image":"localhost/taud:dev","command":["/taud"],"args":["run"],"ports":[{"name":"http","containerPort":8080,"protocol":"TCP"}],"env":[{"name":"POD_UID","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"metadata.uid"}}},{"name":"POD_NAME","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"metadata.name"}}},{"name":"POD_NAMESPACE","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"metadata.namespace"}}},{"name":"NODE_NAME","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"spec.nodeName"}}},{"name":"LEASE_NAME","value":"simulated-eth-taud"},{"name":"GOMEMLIMIT","value":"64MiB"},{"name":"TAUD_CA_DIR","value":"/etc/taud-ca"},{"name":"TAUD_CONFIG","value":"/etc/taud/agent.yaml"},{"name":"TAUD_ADMITTED","value":"true"},{"name":"TAUD_SPECS_DIR","value":"/etc/taud"},{"name":"TAUD_KERNEL","value":"/etc/taud/v35_long_hold.tau"},{"name":"TAUD_DATA_DIR","value":"/var/lib/taud"},{"name":"TAUD_LEDGER_DIR","value":"/var/lib/taud/ledger/live-ETH-USD"},{"name":"TAUD_SECRETS_DIR","value":"/secrets"},{"name":"TAUD_TOKEN_DIR","value":"/var/run/secrets/kubernetes.io/serviceaccount"},{"name":"TAUD_LISTEN","value":":8080"},{"name":"TAUD_STRATEGY_ADDRESS","value":"simulated-eth-strategy.release-0-8-0.svc:8082"},{"name":"TAUD_WHOLE_VENUE_SECRET","value":"/whole-venue-secret"},{"name":"TAUD_PROVEN","value":"721a1ac57529c17b2aa5ca548d4224a6f215b0795260bc716a2c955e538541fc"}],"resources":{"limits":{"memory":"128Mi"},"requests":{"cpu":"20m","memory":"64Mi"}},"volumeMounts":[{"name":"config","readOnly":true,"mountPath":"/etc/taud"},{"name":"data","mountPath":"/var/lib/taud"},{"name":"token","readOnly":true,"mountPath":"/var/run/secrets/kubernetes.io/serviceaccount"},{"name":"secrets","readOnly":true,"mountPath":"/secrets"},{"name":"certificates","readOnly":true,"mountPath":"/etc/taud-ca"},{"name":"whole-venue-secret","readOnly":true,"mountPath":"/whole-venue-secret"}],"livenessProbe":{"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"timeoutSeconds":2,"periodSeconds":10,"failureThreshold":6},"readinessProbe":{"httpGet":{"path":"/readyz","port":"http","scheme":"HTTP"},"timeoutSeconds":2,"periodSeconds":2,"failureThreshold":2},"startupProbe":{"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"timeoutSeconds":2,"periodSeconds":1,"failureThreshold":120},"securityContext":{"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true,"allowPrivilegeEscalation":false}}],"terminationGracePeriodSeconds":50,"serviceAccountName":"simulated-eth-taud","automountServiceAccountToken":false,"securityContext":{"runAsUser":65532,"runAsGroup":65532,"runAsNonRoot":true,"fsGroup":65532,"fsGroupChangePolicy":"OnRootMismatch","seccompProfile":{"type":"RuntimeDefault"}},"enableServiceLinks":false,"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"ScheduleAnyway","labelSelector":{"matchLabels":{"app.kubernetes.io/name":"taudaemon"}}}]}}'
-      taudaemon.io/inputs: e6c6a35a9517eced c256d66675da055d e2ea212e01e148f8 4915ba507b92bb7b
+      taudaemon.io/inputs: bcf2468f9f951c42 c256d66675da055d e2ea212e01e148f8 4915ba507b92bb7b
         2b9a13427732fe77 a310e47732588109 d783e979de7b8228 af63bd4c8601b7df fa4f6815c1f3cdb
         c735a31983dc6cdf 70ea697a81ee94c6
-    creationTimestamp: "2027-01-09T02:36:13Z"
+    creationTimestamp: "2027-01-09T20:49:49Z"
     generation: 1
     labels:
       app.kubernetes.io/managed-by: taudaemon-operator
@@ -801,9 +801,9 @@ items:
       controller: true
       kind: TauDaemon
       name: simulated-eth
-      uid: f68fce7a-8c4e-4cbc-884c-afcff507772b
+      uid: 778669ee-6438-41e1-bff8-66bf259c121d
     resourceVersion: "345"
-    uid: baa550e2-eccc-457b-96af-e9a75c0eb6cc
+    uid: f32a5e2c-2e66-4985-b460-8fdfffd51144
   spec:
     persistentVolumeClaimRetentionPolicy:
       whenDeleted: Retain
@@ -1071,8 +1071,8 @@ items:
       taudaemon.io/applied-digest: 7e32cc067d5597af7873fafeea4adcc948244d096a199fe70fa8aefafce5e960
       taudaemon.io/held-live-ledger: "true"
       taudaemon.io/ledger-account: 019dc21e0f2726ca7b24f63366fb95dd
-      taudaemon.io/ledger-anchors: '{"live-ETH-USD":{"origin":"taudaemon.io/ledger/3a95a09eca092729c5d64340a92bf6ab3fe8d6c22dc1cc3a028f046d3e7ffb18","size":6,"head":"311dca7d9d3a55631ed9a7f28300f89f1e0a0a8e0121bff3cc93264678948d02","root":"cd3410e58214aabfe1e9a07f1e50b8ff8e556daba71051219cfff32f4b5bc10b","key":"taudaemon.io/ledger/3a95a09eca092729c5d64340a92bf6ab3fe8d6c22dc1cc3a028f046d3e7ffb18+614bd5b9+AWcmFAdQNeVcjiwmU9li9fZobLb2bOLKuZgjhDUWuH5B","signature":"YUvVuWLX+MsgjS4NSmTWUQ6B9sHiPvAVr1SnMkyuKU+kxrm+uKuToYInH4iBhC6kFcgj2PKIk0LfrLQ97ew6Sfvr+As=","time":"2027-01-09T02:36:40Z"}}'
-    creationTimestamp: "2027-01-09T02:36:13Z"
+      taudaemon.io/ledger-anchors: '{"live-ETH-USD":{"origin":"taudaemon.io/ledger/25ee5e8f6311db5e33ee8364230ae8695df79a8a12c087024d2dd388cb5b68e2","size":6,"head":"c02e71babee9ae3e0f70068b27def9f5579094e34525d855645a3a1c0e8fa3fb","root":"56c3540de07210e83d2c4b2b4671ed84b750785eafe51a124cdb7aaf0d8b63db","key":"taudaemon.io/ledger/25ee5e8f6311db5e33ee8364230ae8695df79a8a12c087024d2dd388cb5b68e2+32a8a28e+AdPPHJASrOkojcayhjzoNKXsJ3qdnMduG3o+wHLvenn6","signature":"MqiijteXy+Og/1AC1315vvJtPRirBkoeziYKswjvlMArgg+tXcXhHEX2wZ2uzN7bLONOwIdtkNAcZMM5OLDtc9ViWgg=","time":"2027-01-09T20:50:16Z"}}'
+    creationTimestamp: "2027-01-09T20:49:49Z"
     finalizers:
     - kubernetes.io/pvc-protection
     labels:
@@ -1082,7 +1082,7 @@ items:
     name: simulated-eth-taud
     namespace: release-0-8-0
     resourceVersion: "348"
-    uid: c83c3d4f-5b84-4186-927e-9b2e7bccd193
+    uid: 250bd0d3-e42d-433b-96a6-09e21a00f1d0
   spec:
     accessModes:
     - ReadWriteOncePod
@@ -1106,7 +1106,7 @@ items:
       taudaemon.io/strategy-digest: c35008e0fb9f71d6cc583684c40d93842f3f1d1ad20062fcc060ef2dbdb1e17a
       taudaemon.io/strategy-files: simulated-eth-strategy-188fc8162c
       taudaemon.io/template-digest: 583f5f35d9ebc5e9f599324ceb4ac581a6bd5b6306e7868432b3c581d738bb7f
-    creationTimestamp: "2027-01-09T02:36:13Z"
+    creationTimestamp: "2027-01-09T20:49:49Z"
     generation: 1
     labels:
       app.kubernetes.io/managed-by: taudaemon-operator
@@ -1121,9 +1121,9 @@ items:
       controller: true
       kind: StatefulSet
       name: simulated-eth-taud
-      uid: baa550e2-eccc-457b-96af-e9a75c0eb6cc
+      uid: f32a5e2c-2e66-4985-b460-8fdfffd51144
     resourceVersion: "343"
-    uid: 8fcf0c83-9269-4a4a-8593-08c38c66a003
+    uid: 941545b4-cf19-46c6-b96a-9f60473f7dc1
   spec:
     automountServiceAccountToken: false
     containers:
@@ -1368,11 +1368,11 @@ items:
   status:
     conditions:
     - lastProbeTime: null
-      lastTransitionTime: "2027-01-09T02:36:13Z"
+      lastTransitionTime: "2027-01-09T20:49:49Z"
       status: "True"
       type: PodScheduled
     - lastProbeTime: null
-      lastTransitionTime: "2027-01-09T02:36:39Z"
+      lastTransitionTime: "2027-01-09T20:50:15Z"
       status: "True"
       type: Ready
     containerStatuses:
@@ -1384,33 +1384,33 @@ items:
       restartCount: 0
       state:
         running:
-          startedAt: "2027-01-09T02:36:14Z"
+          startedAt: "2027-01-09T20:49:50Z"
     hostIP: 127.0.0.1
     phase: Running
-    podIP: 127.225.23.133
+    podIP: 127.107.53.13
     podIPs:
-    - ip: 127.225.23.133
+    - ip: 127.107.53.13
     qosClass: Burstable
-    startTime: "2027-01-09T02:36:13Z"
+    startTime: "2027-01-09T20:49:49Z"
 - apiVersion: coordination.k8s.io/v1
   kind: Lease
   metadata:
     annotations:
-      taudaemon.io/applied-digest: 1cfc55a352e84c6bcd86cce6b4df9570cafc595f791985b89da5fe492b431dd1
-      taudaemon.io/commands: '{"banSerial":1799462173491,"clearedLease":"2c97d023-e140-4d98-9962-30e4095d9ae6/sha256:3abac2e9cf40ca590ea16e60470a2eb5c0a730e6ebf3c082d1b1cbd9c4776e5e"}'
+      taudaemon.io/applied-digest: 9b23344251ee682ecd0ec0d62cf518d578ecc13f95fa2dfc840681f37292bc15
+      taudaemon.io/commands: '{"generation":1,"banSerial":1799527789576,"clearedLease":"b6da8584-b673-4f9a-9e6c-9bf5bf8ef5a7/sha256:3abac2e9cf40ca590ea16e60470a2eb5c0a730e6ebf3c082d1b1cbd9c4776e5e"}'
       taudaemon.io/epoch: "1"
       taudaemon.io/key-digest: sha256:3abac2e9cf40ca590ea16e60470a2eb5c0a730e6ebf3c082d1b1cbd9c4776e5e
-      taudaemon.io/report: '{"version":1,"daemonVersion":"v0.8.0+source","podUID":"8fcf0c83-9269-4a4a-8593-08c38c66a003","bootID":"a234225f877b4be6","epoch":1,"ms":1799462199394,"phase":"Running","configDigest":"sha256:99626fbd3013b70bbc6e3e8cb26e10c23d787593f84f05748aa021cca19d16e3","specs":{"digest":"960fe3539f2a5dbb","bundled":true,"ruleFileCount":0},"engine":"the
-        embedded engine runs all nine specs","tick":1,"healthy":true,"oracleFresh":true,"quarantine":{"active":false},"position":{"quantity":"2","cost":"201.6","entryTick":1,"id":"d32d1397","realizedPnL":"0","value":"200","markTime":"2027-01-09T02:36:39Z","stopConfirmTime":"2027-01-09T02:36:39Z","stopPrice":"97","pnl":"-1.6","pnlToday":"-1.6","burned":"0"},"mark":{"price":"100"},"exchangeStop":{"state":"Working","trigger":"97","quantity":"2","orderID":"7a0daebf3f5533fc1a0ca21ad32d1397"},"capital":"3000","losses":{"maxLossPerDay":"90","maxTotalLoss":"450","lostInDay":"0","lostInTotal":"0","reserved":"13.00096","left":"76.99904"},"ledger":{"origin":"taudaemon.io/ledger/3a95a09eca092729c5d64340a92bf6ab3fe8d6c22dc1cc3a028f046d3e7ffb18","size":6,"head":"311dca7d9d3a55631ed9a7f28300f89f1e0a0a8e0121bff3cc93264678948d02","shortHead":"311dca7d9d3a","root":"cd3410e58214aabfe1e9a07f1e50b8ff8e556daba71051219cfff32f4b5bc10b","key":"taudaemon.io/ledger/3a95a09eca092729c5d64340a92bf6ab3fe8d6c22dc1cc3a028f046d3e7ffb18+614bd5b9+AWcmFAdQNeVcjiwmU9li9fZobLb2bOLKuZgjhDUWuH5B","signature":"YUvVuWLX+MsgjS4NSmTWUQ6B9sHiPvAVr1SnMkyuKU+kxrm+uKuToYInH4iBhC6kFcgj2PKIk0LfrLQ97ew6Sfvr+As="},"books":"{\"ms\":1799462199394,\"market\":\"kraken
-        https://exchange ETHUSD\",\"secret\":\"simulated\",\"position\":{\"qty\":\"2\",\"cost\":\"201.6\",\"entry\":\"100\",\"entry_tick\":1,\"reserve\":{\"amount\":\"13.086065818\",\"stop_bps\":300,\"emergency_bps\":200}},\"precision\":{\"step\":\"0.00000001\"},\"trade_pnl\":\"0\",\"realized_pnl\":\"0\",\"burned\":\"0\",\"cash\":\"2798.4\",\"capital\":\"3000\",\"peak\":\"3000\",\"day_start\":{\"day\":20827,\"equity\":\"3000\",\"last\":\"3000\"},\"quarantine\":{\"on\":false},\"open\":{\"side\":\"sell\",\"qty\":\"2\",\"limit\":\"95.06\",\"ref\":\"97\",\"trigger\":\"97\",\"best\":\"110\",\"expires\":1799462204385,\"tag\":\"d32d1397\",\"why\":\"StopLoss\",\"seq\":4,\"id\":\"7a0daebf3f5533fc1a0ca21ad32d1397\",\"tick\":1,\"stop\":{\"state\":\"Working\"}},\"fallback\":{\"seq\":5,\"id\":\"7a0dae7d54dac42c101539c7d32d1397\",\"qty\":\"2\",\"limit\":\"98\",\"ref\":\"100\",\"best\":\"110\"},\"tick\":1,\"last_price\":\"100\",\"specs\":{\"digest\":\"960fe3539f2a5dbb\",\"kernel\":\"110111101000011111\",\"words\":[null,null,[0,0,0,0,0,0,0],[1,1,0,1],[0,0,0,0,0,0,0,0,0,0,0],[0,0,0,0,0,0,0,0,0,0],null,null,[1,0,1,1,1,0,1,0,0]]}}","decision":"tick
+      taudaemon.io/report: '{"version":1,"daemonVersion":"v0.8.0+source","podUID":"941545b4-cf19-46c6-b96a-9f60473f7dc1","bootID":"f64d8fcee4e6c82d","epoch":1,"ms":1799527815511,"phase":"Running","configDigest":"sha256:99626fbd3013b70bbc6e3e8cb26e10c23d787593f84f05748aa021cca19d16e3","specs":{"digest":"960fe3539f2a5dbb","bundled":true,"ruleFileCount":0},"engine":"the
+        embedded engine runs all nine specs","tick":1,"healthy":true,"oracleFresh":true,"quarantine":{"active":false},"position":{"quantity":"2","cost":"201.6","entryTick":1,"id":"98dc1f24","realizedPnL":"0","value":"200","markTime":"2027-01-09T20:50:15Z","stopConfirmTime":"2027-01-09T20:50:15Z","stopPrice":"97","pnl":"-1.6","pnlToday":"-1.6","burned":"0"},"mark":{"price":"100"},"exchangeStop":{"state":"Working","trigger":"97","quantity":"2","orderID":"7a0dae0e3ab5511ba843f07d98dc1f24"},"capital":"3000","losses":{"maxLossPerDay":"90","maxTotalLoss":"450","lostInDay":"0","lostInTotal":"0","reserved":"13.00096","left":"76.99904"},"ledger":{"origin":"taudaemon.io/ledger/25ee5e8f6311db5e33ee8364230ae8695df79a8a12c087024d2dd388cb5b68e2","size":6,"head":"c02e71babee9ae3e0f70068b27def9f5579094e34525d855645a3a1c0e8fa3fb","shortHead":"c02e71babee9","root":"56c3540de07210e83d2c4b2b4671ed84b750785eafe51a124cdb7aaf0d8b63db","key":"taudaemon.io/ledger/25ee5e8f6311db5e33ee8364230ae8695df79a8a12c087024d2dd388cb5b68e2+32a8a28e+AdPPHJASrOkojcayhjzoNKXsJ3qdnMduG3o+wHLvenn6","signature":"MqiijteXy+Og/1AC1315vvJtPRirBkoeziYKswjvlMArgg+tXcXhHEX2wZ2uzN7bLONOwIdtkNAcZMM5OLDtc9ViWgg="},"books":"{\"ms\":1799527815511,\"market\":\"kraken
+        https://exchange ETHUSD\",\"secret\":\"simulated\",\"position\":{\"qty\":\"2\",\"cost\":\"201.6\",\"entry\":\"100\",\"entry_tick\":1,\"reserve\":{\"amount\":\"13.086065818\",\"stop_bps\":300,\"emergency_bps\":200}},\"precision\":{\"step\":\"0.00000001\"},\"trade_pnl\":\"0\",\"realized_pnl\":\"0\",\"burned\":\"0\",\"cash\":\"2798.4\",\"capital\":\"3000\",\"peak\":\"3000\",\"day_start\":{\"day\":20827,\"equity\":\"3000\",\"last\":\"3000\"},\"quarantine\":{\"on\":false},\"open\":{\"side\":\"sell\",\"qty\":\"2\",\"limit\":\"95.06\",\"ref\":\"97\",\"trigger\":\"97\",\"best\":\"110\",\"expires\":1799527820508,\"tag\":\"98dc1f24\",\"why\":\"StopLoss\",\"seq\":4,\"id\":\"7a0dae0e3ab5511ba843f07d98dc1f24\",\"tick\":1,\"stop\":{\"state\":\"Working\"}},\"fallback\":{\"seq\":5,\"id\":\"7a0daecb797e7ba43f75625b98dc1f24\",\"qty\":\"2\",\"limit\":\"98\",\"ref\":\"100\",\"best\":\"110\"},\"tick\":1,\"last_price\":\"100\",\"specs\":{\"digest\":\"960fe3539f2a5dbb\",\"kernel\":\"110111101000011111\",\"words\":[null,null,[0,0,0,0,0,0,0],[1,1,0,1],[0,0,0,0,0,0,0,0,0,0,0],[0,0,0,0,0,0,0,0,0,0],null,null,[1,0,1,1,1,0,1,0,0]]}}","decision":"tick
         1: The strategy wanted to buy. Ordered a buy of 2 ETH at up to 100.50 USD.
         After tick 1: Ordered an exchange stop for 2 ETH at 97 USD.","blocks":[{"code":"PositionOpen","kind":"Trade","message":"a
         position is held","remedy":"buying resumes after the sale"}],"sources":{"fresh":"a,
         b, c"},"probing":true,"preflight":"Passed","preflightFindings":"every check
-        passed","policy":{"uid":"6a0fe17d-e2fb-4efb-aa31-cb559cff1e65","generation":1,"verdict":"Compliant"},"banSerial":1799462173491}'
-      taudaemon.io/trades: '[{"epoch":1,"number":1,"ms":1799462199394,"reason":"Bought","message":"Bought
+        passed","policy":{"uid":"25e298a1-6cf9-42ba-8d7d-52fecfa19fc1","generation":1,"verdict":"Compliant"},"banSerial":1799527789576}'
+      taudaemon.io/trades: '[{"epoch":1,"number":1,"ms":1799527815511,"reason":"Bought","message":"Bought
         2 ETH at 100 USD for 200 USD."}]'
-    creationTimestamp: "2027-01-09T02:36:13Z"
+    creationTimestamp: "2027-01-09T20:49:49Z"
     labels:
       app.kubernetes.io/managed-by: taudaemon-operator
       app.kubernetes.io/name: taudaemon
@@ -1424,15 +1424,15 @@ items:
       controller: true
       kind: TauDaemon
       name: simulated-eth
-      uid: f68fce7a-8c4e-4cbc-884c-afcff507772b
+      uid: 778669ee-6438-41e1-bff8-66bf259c121d
     resourceVersion: "346"
-    uid: 2c97d023-e140-4d98-9962-30e4095d9ae6
+    uid: b6da8584-b673-4f9a-9e6c-9bf5bf8ef5a7
   spec:
-    acquireTime: "2027-01-09T02:36:39.149454Z"
-    holderIdentity: 8fcf0c83-9269-4a4a-8593-08c38c66a003/a234225f877b4be6
+    acquireTime: "2027-01-09T20:50:15.326457Z"
+    holderIdentity: 941545b4-cf19-46c6-b96a-9f60473f7dc1/f64d8fcee4e6c82d
     leaseDurationSeconds: 20
     leaseTransitions: 1
-    renewTime: "2027-01-09T02:36:40.150297Z"
+    renewTime: "2027-01-09T20:50:16.327851Z"
 kind: List
 metadata:
   resourceVersion: ""
