@@ -337,6 +337,9 @@ func TestUpgradeRemembersAManualResolution(t *testing.T) {
 	a.Crash()
 	future(a.Agent, a.State().Books())
 	a.Start()
+	if got := a.State().Resolved; len(got) != 1 || !got[0].Verified {
+		t.Errorf("want one resolution that no report can correct again, got %+v", got)
+	}
 	a.Tick(25) // The next start reads only what follows a snapshot.
 	a.Restart()
 	a.request(stated(id, "1", "100"), true, "already resolved by ada")
