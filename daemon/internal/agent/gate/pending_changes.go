@@ -62,7 +62,8 @@ func (g *pendingChanges) check(ctx context.Context, s loop.RunStatus) core.Block
 	case apierrors.IsNotFound(err):
 		return pending("the agent was deleted")
 	case apierrors.IsForbidden(err):
-		return core.Block{Code: reason.ResourceUnreadable, Detail: "the daemon's Role does not let it get its TauDaemon"}
+		const why = "the daemon's Role does not let it get its TauDaemon"
+		return core.Block{Code: reason.ResourceUnreadable, Detail: why}
 	case err != nil:
 		return core.Block{Code: reason.ResourceUnreadable, Detail: core.Clip(err.Error())}
 	// These two count even if the operator has delivered them, because it bans no buys on paper.
