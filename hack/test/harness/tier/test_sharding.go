@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// quarterVariable names the quarter to run, from 0 to 3. .ci/run derives it from the commit. Without it a
-// test runs everything, so a new commit does not invalidate Go's test cache.
+// quarterVariable names the quarter to run, from 0 to 3. .ci/run derives it from the date, so that
+// a new commit does not invalidate Go's test cache. Without it a test runs everything.
 const quarterVariable = "TAUDAEMON_QUARTER"
 
 // withRepeatCommand has the tests that will log how to repeat their quarter, so that each does so once.
