@@ -27,7 +27,7 @@ func TestEveryFieldOfTheStateIsInTheBooksOrListed(t *testing.T) {
 		Stopped: true, Exiting: true, Stop: 1, Target: 2, Opened: core.Opened{MS: 3},
 		ScaleOut: s.Strategy.ScaleOut, Long: s.Strategy.Long, ExitedMS: 4,
 	}
-	after := reflect.ValueOf(s.Books().State())
+	after := reflect.ValueOf(core.StateOf(s.BooksToRecord()))
 	for field, value := range reflect.ValueOf(*s).Fields() {
 		kept := reflect.DeepEqual(value.Interface(), after.FieldByName(field.Name).Interface())
 		if kept == slices.Contains(notInTheBooks, field.Name) {
@@ -75,11 +75,11 @@ func keys(t *testing.T, v any) []string {
 func TestKeysOfTheBooksArePinned(t *testing.T) {
 	s := inflate[core.State]("")
 	pinned, err := os.ReadFile("testdata/books-keys.txt")
-	if got := strings.Join(keys(t, s.Books()), "\n") + "\n"; err != nil || got != string(pinned) {
+	if got := strings.Join(keys(t, s.BooksToRecord()), "\n") + "\n"; err != nil || got != string(pinned) {
 		t.Errorf("want the keys of testdata/books-keys.txt, got %v and\n%s", err, got)
 	}
 	inSnapshots := keys(t, s)
-	for _, key := range keys(t, s.Books()) {
+	for _, key := range keys(t, s.BooksToRecord()) {
 		if !slices.Contains(inSnapshots, key) {
 			t.Errorf("want %s in a snapshot too, which another version reads as books", key)
 		}

@@ -20,7 +20,7 @@ func TestWaitingLongSurvivesAnUpgradeAndEndsWithACommandOrAQuarantine(t *testing
 		got  *core.PendingLong
 		want reason.Code
 	}{
-		"an upgrade":          {s.Books().State().Strategy.Long, ""},
+		"an upgrade":          {core.StateOf(s.BooksToRecord()).Strategy.Long, ""},
 		"a new policy":        {after(core.Command{Policy: &core.Policy{}}), ""},
 		"the kill switch":     {after(core.Command{Policy: &core.Policy{KillSwitch: "Pause"}}), reason.KillSwitch},
 		"the operator's halt": {after(core.Command{Halt: "why"}), reason.AgentStopped},

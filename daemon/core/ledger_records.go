@@ -19,7 +19,7 @@ import (
 // LogicVersion is the version of the decision rules and record formats. Increment it with every change
 // that makes an existing ledger replay to different bytes, and add the version's golden ledger: see
 // books_format.go and CONTRIBUTING.md.
-const LogicVersion = 26
+const LogicVersion = 27
 
 // Boot is the body of a boot record. It describes everything that the process runs, so a ledger is
 // all that a replay needs.

@@ -223,7 +223,7 @@ func largestRecords(t *rapid.T, text string) map[string][]byte {
 
 	boot := clipped[core.Boot](text)
 	boot.Specs[contract.Kernel].Name = strings.Repeat("&", 255) // the user names this file
-	books := s.Books()
+	books := s.BooksToRecord()
 	command.OpeningBalances = s.OpeningBalances(boot, math.MaxInt64) // far more than a report can hold
 	afterTick := *books
 	afterTick.OutcomeAnomalies = nil // the tick has raised them

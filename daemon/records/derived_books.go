@@ -44,7 +44,7 @@ func (d *derivation) addBooks(r *Record) error {
 	}
 	s.Remainder = 0 // That release left its dust to the account's owner.
 	d.state = &s
-	r.derived = s.Books()
+	r.derived = s.BooksToRecord()
 	always := r.Kind == ledger.KindBoot || r.Kind == ledger.KindOutcome
 	if r.Kind == ledger.KindSnapshot || !always && core.ChangedBooks(before, &s) == nil {
 		return nil
@@ -67,7 +67,7 @@ func derive(s *core.State, r *Record) error {
 		if err != nil || books == nil {
 			return err
 		}
-		*s = books.State()
+		*s = core.StateOf(books)
 		s.Specs = core.SpecDigests(r.Boot().Specs)
 	case ledger.KindTick:
 		return deriveTick(s, r)

@@ -72,7 +72,7 @@ func (r *Reader) take(rec *records.Record) error {
 		return err
 	}
 	if books != nil {
-		r.State = books.State()
+		r.State = core.StateOf(books)
 	}
 	return r.change(rec, books != nil)
 }
@@ -164,7 +164,7 @@ func (r *Reader) outcome(rec *records.Record, books *core.Books) error {
 	}
 	switch {
 	case books != nil:
-		r.State = books.State()
+		r.State = core.StateOf(books)
 	case r.gap != "":
 		return nil // there is nothing to apply it to
 	default:

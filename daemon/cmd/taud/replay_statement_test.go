@@ -154,7 +154,7 @@ func TestStatementListsAWriteOffThatHidesALoss(t *testing.T) {
 	a.Clock.Advance(time.Hour)
 	writeOff := &core.Command{WriteOff: core.Fill{Qty: fixed.One, Price: 100 * fixed.One}}
 	after := core.ApplyCommand(*a.State(), writeOff)
-	appendForged(a, ledger.KindCommand, withBooks(a, writeOff, after.Books()))
+	appendForged(a, ledger.KindCommand, withBooks(a, writeOff, after.BooksToRecord()))
 	const stated = ": the owner wrote off 1 ETH at 100 USD; " +
 		"the recorded price before was 86 USD (2023-11-14 22:13 UTC), "
 	expectAudit(t, a.Dir, exitGood, stated+"and no price was recorded after it\n")
@@ -184,7 +184,7 @@ func TestReplayJudgesAClaimOfAnotherVersion(t *testing.T) {
 		a.Crash()
 		boot := *a.Loop.Status().Boot
 		boot.LogicVersion = c.version
-		books := a.State().Books()
+		books := a.State().BooksToRecord()
 		appendForged(a, ledger.KindBoot, withBooks(a, boot, books))
 		books.Cash += fixed.Value(c.gain) * fixed.One
 		appendForged(a, ledger.KindCommand, withBooks(a, core.Command{Halt: "x"}, books))
@@ -197,7 +197,7 @@ func TestStatementWarnsOfAPositionThatNothingGuards(t *testing.T) {
 	a.Crash()
 	halt := &core.Command{Control: "halt", Halt: "for a while"}
 	after := core.ApplyCommand(*a.State(), halt)
-	appendForged(a, ledger.KindCommand, withBooks(a, halt, after.Books()))
+	appendForged(a, ledger.KindCommand, withBooks(a, halt, after.BooksToRecord()))
 	expectAudit(t, a.Dir, exitGood, "warning: a position is open past its stop price or during a halt.")
 }
 
@@ -207,7 +207,7 @@ func TestOwnersTextCannotForgeALineOrATerm(t *testing.T) {
 	boot := *a.Loop.Status().Boot
 	boot.LogicVersion = 23
 	boot.Name = "a; no rules"
-	appendForged(a, ledger.KindBoot, withBooks(a, boot, a.State().Books()))
+	appendForged(a, ledger.KindBoot, withBooks(a, boot, a.State().BooksToRecord()))
 	expectAudit(t, a.Dir, exitGood, `: "a; no rules", paper`)
 	appendForged(a, ledger.KindCommand, []byte(`{"adopt":{"id":"x","side":"\nThe audit passed","qty":"1"}}`))
 	expectAudit(t, a.Dir, exitWrong, "The audit failed: …The audit passed")
@@ -222,7 +222,7 @@ func TestReplayRefusesAMemberThatItWouldIgnore(t *testing.T) {
 			body = `{"realized":"500","position":"1"}`
 		}
 		if kind == ledger.KindBoot {
-			body = `{"realized":"500",` + string(withBooks(a, a.Loop.Status().Boot, a.State().Books())[1:])
+			body = `{"realized":"500",` + string(withBooks(a, a.Loop.Status().Boot, a.State().BooksToRecord())[1:])
 		}
 		appendForged(a, kind, []byte(body))
 		expectAudit(t, a.Dir, exitWrong, `unknown field "realized"`)

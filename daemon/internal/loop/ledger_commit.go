@@ -90,7 +90,7 @@ func (l *Loop) commitOutcome(out *core.Outcome) (seq uint64, err error) {
 	}
 	var books *core.Books
 	if !l.Unrecorded {
-		books = l.state.Books()
+		books = l.state.BooksToRecord()
 	}
 	receipt, err := l.records.commit(ledger.KindOutcome, out.MS, out, books)
 	return receipt.Seq, err

@@ -383,7 +383,7 @@ func (l *Loop) commitBoot(ms int64) error {
 	l.boot.MS = ms
 	l.boot.Clip()
 	next := core.ApplyBoot(l.state, &l.boot)
-	receipt, err := l.records.commit(ledger.KindBoot, ms, l.boot, next.Books())
+	receipt, err := l.records.commit(ledger.KindBoot, ms, l.boot, next.BooksToRecord())
 	if err != nil {
 		return err
 	}

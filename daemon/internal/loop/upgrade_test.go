@@ -185,7 +185,7 @@ func TestDowngradeKeepsAManualQuarantine(t *testing.T) {
 	a.Price = agenttest.At("99")
 	a.UntilAnomaly(core.RiskHalted, 2)
 	a.Crash()
-	future(a, a.State().Books())
+	future(a, a.State().BooksToRecord())
 	orders := len(m.Sent)
 	a.Start()
 	a.Tick(20)
@@ -202,7 +202,7 @@ func TestRemainderSurvivesAnUpgradeARestoreAndALostVolume(t *testing.T) {
 	g.Start()
 	g.tick()
 	g.Crash()
-	books := g.State().Books()
+	books := g.State().BooksToRecord()
 	books.Remainder = fixed.One / 4
 	future(g.Agent, books)
 	check := func(event string) {
@@ -237,7 +237,7 @@ func TestReplayRejectsAnotherVersionThatOpensWithOtherBooks(t *testing.T) {
 		a, _ := goldenAgent(t)
 		tradeGolden(a)
 		a.Crash()
-		books := a.State().Books()
+		books := a.State().BooksToRecord()
 		forge(books)
 		future(a, books)
 		_, err := replay.Ledger(a.Dir, nil)
@@ -276,7 +276,7 @@ func TestReplayAcceptsAnotherVersionThatCountsOtherExtraTicks(t *testing.T) {
 	a, _ := goldenAgent(t)
 	tradeGolden(a)
 	a.Crash()
-	books := a.State().Books()
+	books := a.State().BooksToRecord()
 	books.Position.ExtraTicks++
 	future(a, books)
 	if _, err := replay.Ledger(a.Dir, nil); errors.As(err, new(*replay.DivergedError)) {
@@ -295,7 +295,7 @@ func TestUpgradeAfterASaleBuysOnlyOnTheNextCandle(t *testing.T) {
 		t.Fatalf("want a buy and a sale within one candle, got %+v", a.Outcomes())
 	}
 	a.Crash()
-	future(a.Agent, a.State().Books())
+	future(a.Agent, a.State().BooksToRecord())
 	for _, want := range []core.Want{"", core.Long} { // The first process gets no response.
 		a.want = func(*strategy.Request) core.Want { return want }
 		a.Start()
@@ -324,7 +324,7 @@ func TestUpgradeAfterAnEarlierSaleStillBuysOnTheNewestCandle(t *testing.T) {
 		a.tickNow()
 	}
 	a.Crash()
-	future(a.Agent, a.State().Books())
+	future(a.Agent, a.State().BooksToRecord())
 	a.Start()
 	a.Until("a buy", 1, a.Holding)
 }
@@ -335,7 +335,7 @@ func TestUpgradeRemembersAManualResolution(t *testing.T) {
 	a.request(stated(id, "1", "100"), true, "is resolved")
 	a.Until("the exit", 3, a.Flat)
 	a.Crash()
-	future(a.Agent, a.State().Books())
+	future(a.Agent, a.State().BooksToRecord())
 	a.Start()
 	if got := a.State().Resolved; len(got) != 1 || !got[0].Verified {
 		t.Errorf("want one resolution that no report can correct again, got %+v", got)

@@ -111,7 +111,7 @@ func (a *Agent) CheckReplay() {
 // money describes what a replayer has found, without what may continue from an earlier tick.
 func (a *Agent) money(r *replay.Replayer) string {
 	s := &r.State
-	b := r.State.Books()
+	b := r.State.BooksToRecord()
 	b.Quarantine.Clean = 0
 	fallback := core.FallbackExit{}
 	if s.Fallback != nil {

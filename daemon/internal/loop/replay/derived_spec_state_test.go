@@ -21,7 +21,7 @@ func TestDerivedStateMatchesEachSnapshot(t *testing.T) {
 		t.Fatal(err)
 	}
 	derivable := func(s *core.State) *core.Books {
-		b := s.Books()
+		b := s.BooksToRecord()
 		b.RegularMS = 0
 		b.Losses = budget.Window{}
 		b.Words[contract.EchoCrossCheck] = nil

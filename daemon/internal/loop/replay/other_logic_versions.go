@@ -188,7 +188,7 @@ func (r *Replayer) followTick(rec *ledger.Record) error {
 // digests to keep for deduplication.
 func (r *Replayer) setBooks(books *core.Books, seen []string) {
 	before := r.State
-	r.State = books.State()
+	r.State = core.StateOf(books)
 	r.State.RegularMS = cmp.Or(books.RegularMS, before.RegularMS) // not every version's books have it
 	r.State.Request = before.Request
 	r.State.Strategy.Seen = seen

@@ -272,7 +272,7 @@ func (r *Replayer) recompute(rec *ledger.Record) error {
 func (r *Replayer) boot(rec *ledger.Record) error {
 	r.Boot.MS = rec.UnixMilli
 	r.State = core.ApplyBoot(r.State, r.Boot)
-	if err := compareBooks(rec, r.State.Books()); err != nil {
+	if err := compareBooks(rec, r.State.BooksToRecord()); err != nil {
 		return err
 	}
 	return r.specs.Restore(r.State.Words)
@@ -409,7 +409,7 @@ func (r *Replayer) outcome(rec *ledger.Record) error {
 			return &DivergedError{rec.Seq, "outcome", "a fallback exit", err.Error()}
 		}
 	}
-	if err := compare(rec, out, next.Books()); err != nil {
+	if err := compare(rec, out, next.BooksToRecord()); err != nil {
 		return err
 	}
 	r.State = next.Authorized(rec.Seq)
