@@ -120,7 +120,7 @@ func endsWithPosition(breach reason.Code) bool {
 	switch breach {
 	case reason.StopLoss, reason.TrailingStop, reason.TakeProfit, reason.MaxHoldingTime, reason.MaxPositionSize,
 		reason.NoExchangeStop, reason.KillSwitch, reason.PolicyViolated,
-		reason.OwnerRule, reason.SoldByHand, reason.Recovered:
+		reason.OwnerRule, reason.SoldByHand, reason.Recovered, reason.LateBuy:
 		return true
 	}
 	return false

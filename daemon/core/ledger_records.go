@@ -200,6 +200,8 @@ type Tick struct {
 	// Act is the intent. It is submitted once this record is durable. Cancel is an order's ID.
 	Act    *Action `json:"act,omitempty"`
 	Cancel string  `json:"cancel,omitempty"`
+	// Change is as in Decision.
+	Change *Action `json:"change,omitempty"`
 	// Denied is why a wanted order was not submitted, and Blocked is why buying was not allowed.
 	Denied  reason.Code `json:"denied,omitempty"`
 	Blocked reason.Code `json:"blocked,omitempty"`
@@ -226,6 +228,7 @@ func NewTick(o *Observation, v *Verdicts, next *State, d *Decision) Tick {
 		Exit:         next.Exit,
 		Act:          d.Action,
 		Cancel:       d.Cancel,
+		Change:       d.Change,
 		Denied:       d.Denied,
 		Blocked:      d.Blocked,
 		Request:      next.Request,

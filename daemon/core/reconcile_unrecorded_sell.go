@@ -18,6 +18,7 @@ import (
 //   - Its reason was lost with its record, so it is Recovered. That counts as a stop for the
 //     strategy and the owner's rules.
 //   - A plain sell shows that an exit had begun. That exit is pending again, even if nothing filled.
+//     So does a stop that has been changed into the sale.
 //   - An adopted exchange stop is never lowered, because lost ticks may have raised the stop price.
 
 // tagLength is the number of hex digits at the end of a sell's order ID that identify the position.
@@ -43,11 +44,13 @@ func (a *Action) Tagged(id string) string {
 }
 
 // Adoption is a sell found at the venue that the ledger takes over: either the agent's own, whose
-// record was lost, or the owner's manual sale.
+// record was lost, or the owner's manual sale. It may also be a [LostBuy].
 type Adoption struct {
 	// ID is the client order ID. For a manual sale, it is the venue's own.
 	ID string `json:"id"`
 	Action
+	// Selling is true for an exchange stop that has been changed into the sale, and still rests.
+	Selling bool `json:"selling,omitempty"`
 	// AfterCancel is true for a sale that only a cancel ties to the position: see reconcile_sale_after_cancel.go.
 	AfterCancel bool `json:"after_cancel,omitempty"`
 }
@@ -96,15 +99,21 @@ func (s *State) adopt(a *Adoption, ms int64) {
 		s.adoptSale(a, ms)
 		return
 	}
+	if a.Side == Buy {
+		s.adoptLostBuy(a, ms)
+		return
+	}
 	if !s.canAdopt(a) {
 		return
 	}
 	s.Open = &Intent{Action: a.Action, ID: a.ID, Tick: s.Tick}
-	if a.Trigger > 0 {
+	switch {
+	case a.Trigger > 0 && a.Selling:
+		s.Open.Stop = StopStatus{State: StopPendingNew, SellingMS: ms}
+	case a.Trigger > 0:
 		s.Open.Stop.State = StopPendingNew
 		return
-	}
-	if a.IsPartialExit() {
+	case a.IsPartialExit():
 		s.adoptPartialExit(a.Qty, ms)
 		return
 	}

@@ -49,6 +49,7 @@ var reasons = map[reason.Code]string{
 	reason.NoExchangeStop: "exchange stop rejected",
 	reason.LedgerFailed:   "ledger failure",
 	reason.Recovered:      "recovered sell",
+	reason.LateBuy:        "late buy",
 	reason.LedgerLost:     "lost volume",
 	reason.RealizedProfit: "realized profit",
 
@@ -186,6 +187,7 @@ var exits = map[reason.Code]string{
 	reason.CoinsMissing:    "coins of the position were missing from the account",
 	reason.SoldByHand:      "it was sold manually",
 	reason.Recovered:       "the exchange reports this sale, which was missing from the agent's ledger",
+	reason.LateBuy:         "the exchange executed a buy that the agent had given up as lost",
 	reason.LedgerLost:      "the ledger's volume was lost",
 	reason.RealizedProfit:  "the trade made a profit",
 }

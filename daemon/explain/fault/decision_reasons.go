@@ -62,6 +62,8 @@ var sales = []Entry{
 	{reason.SoldByHand, "The exchange listed [a manual sale](../trading/daily.md#sell-manually) that the ledger " +
 		"lacked."},
 	{reason.Recovered, "The exchange listed an order of the agent itself that the ledger lacked."},
+	{reason.LateBuy, "The exchange executed a buy after the agent had given it up as lost. The agent books that buy, " +
+		"and sells the whole position, because no signal wants these coins any more."},
 	{reason.Kernel, "The kernel asked for the order, and no more specific reason applies. Every buy has this code " +
 		"too."},
 	{reason.RealizedProfit, "The order is a *burn*, which destroys the share `economics.burnShareBps` of a trade's " +

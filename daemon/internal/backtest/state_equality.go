@@ -99,6 +99,7 @@ func sameOrders(a, b *core.State) bool {
 		a.Refusals == b.Refusals &&
 		(a.Open == b.Open || sameStop) &&
 		a.BurnArmed == b.BurnArmed &&
+		slices.Equal(a.LostBuys, b.LostBuys) &&
 		slices.Equal(a.Resolved, b.Resolved)
 }
 

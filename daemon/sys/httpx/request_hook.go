@@ -1,6 +1,9 @@
 package httpx
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // Hook is called before each request to a venue, and returns its context. end is called afterwards,
 // with whether a response arrived.
@@ -12,6 +15,19 @@ type hookKey struct{}
 // a call that makes several.
 func WithHook(ctx context.Context, h Hook) context.Context {
 	return context.WithValue(ctx, hookKey{}, h)
+}
+
+// WithRequestTimeout returns a context in which each request has that timeout, besides the Hook of ctx.
+func WithRequestTimeout(ctx context.Context, timeout time.Duration) context.Context {
+	outer := ctx.Value(hookKey{})
+	return WithHook(ctx, func(caller context.Context) (context.Context, func(bool)) {
+		limited, cancel := context.WithTimeout(context.WithValue(caller, hookKey{}, outer), timeout)
+		request, end := Begin(limited)
+		return request, func(responded bool) {
+			end(responded)
+			cancel()
+		}
+	})
 }
 
 // Begin calls the Hook of ctx, if it has one.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/internal/venue"
 )
 
@@ -13,7 +14,8 @@ import (
 //
 //   - A working stop is queried at every tick, every 10 s, and each second while an exit waits for
 //     it. A stop in any other state is polled like any open order.
-//   - A cancel is sent once. If the stop is then found open, core decides again.
+//   - The venue repeats a new stop until it is confirmed, and a change until its response is clear.
+//     A cancel is sent once. If the stop is then found as it was, core decides again.
 //   - "Not found" is final only after the request's deadline, and only if the venue returns it
 //     twice, at least venue.ListsLag apart.
 //   - After a failed ledger write, a working stop is kept, and no fallback exit is submitted.
@@ -46,13 +48,25 @@ func (e *Executor) stopGone(stop *core.Intent, result core.Result) bool {
 
 // queryOpen returns the status of the open intent. With urgent, it is not served from a cache.
 func (e *Executor) queryOpen(ctx context.Context, urgent bool) venue.OrderStatus {
-	order := venue.OrderOf(e.State.Open)
+	order := e.openOrder()
 	if order.ManualSale.Qty > 0 { // an earlier process adopted it
 		return statusOfSale(order.ManualSale)
 	}
 	order.Resend = e.Margin() > 0
-	order.Urgent = urgent || e.State.WaitsForStop(e.Params, e.Clock.Wall().UnixMilli())
+	order.Unconfirmed = e.repeatsStop()
+	ms := e.Clock.Wall().UnixMilli()
+	waits := e.State.SaleIsDue(ms) || e.State.WaitsForStop(e.Params, ms)
+	order.Urgent = urgent || waits || order.Unconfirmed && e.State.Exit != ""
 	return e.Venue.Query(ctx, order)
+}
+
+// repeatsStop reports whether the open intent is a stop that the venue may submit again. A ledger that may be
+// incomplete can't know that the position is still there.
+func (e *Executor) repeatsStop() bool {
+	s := &e.startup
+	trusted := s.since == 0 || s.ordinary && s.lacked == ""
+	unconfirmed := e.State.Open.Stop.State == core.StopPendingNew && e.State.Open.Reason != reason.Recovered
+	return e.Params.ChangesStop && unconfirmed && trusted && !e.ordersHeld && e.disputed.id != e.State.Open.ID
 }
 
 // StopConfirmed returns when the venue last showed this process an exchange stop as open, or the

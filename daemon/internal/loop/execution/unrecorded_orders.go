@@ -28,6 +28,9 @@ import (
 //   - A sell with the position's tag that does not fit halts the daemon. It may have sold the position.
 //   - Any other order belongs to a trade that the ledger lacks, and is passed over.
 //
+// The stop keeps its ID when it is moved or sells. So the ledger also lacks an order if its own stop shows
+// terms that a daemon may have given it, and that no record has.
+//
 // The agent then pauses: it guards its position, and buys nothing. A halt would leave a gap unsold.
 // Only a ledger that was restored from its archive, and has booked every order, trades on.
 //
@@ -64,6 +67,10 @@ type comparison struct {
 	placed []string
 	// ordinary is true if nothing suggests that the ledger lacks an order.
 	ordinary bool
+	// recent is true if the ledger was written within recentLedger.
+	recent bool
+	// inherited is the ID of the exchange stop that the ledger had at the start, or "".
+	inherited string
 	// isNew is true if the list includes the account's history, because the ledger is new.
 	isNew bool
 	// fromArchive is true if the ledger was restored from its archive.
@@ -103,6 +110,14 @@ func (e *Executor) beginComparison(r *replay.Replayer, b *core.Boot, incomplete 
 		ordinary: !incomplete,
 		isNew:    r.IsNew() && !e.Exposed(),
 		why:      "the exchange may need time to show new orders",
+	}
+	writtenMS := max(r.SettledMS, r.State.Covered.MS)
+	if open := r.State.Open; open != nil {
+		writtenMS = max(writtenMS, open.Expires)
+	}
+	s.recent = e.Clock.Machine().Until(writtenMS).Abs() < recentLedger
+	if stop := r.State.Stop(); stop != nil {
+		s.inherited = stop.ID
 	}
 	if s.intent != "" { // the outcome record that names this exit may never have been written
 		s.known = append(s.known, core.FallbackID(s.intent))
@@ -198,14 +213,14 @@ func (e *Executor) compareOrders(r *Reply) error {
 		return nil
 	case s.listed:
 	case (s.fromArchive || s.ordinary) && e.stopRests(r):
-		s.endComparison()
+		s.conclude()
 		return nil
 	case !r.listed:
 		return nil
 	case r.ordersErr != nil && e.skipsList(r.ordersErr):
 		logging.Warn(e.Log, "the exchange's orders could not be compared with the ledger, so the position is "+
 			"guarded as the ledger has it", "error", oneLine(r.ordersErr.Error()))
-		s.endComparison()
+		s.conclude()
 		return nil
 	case r.ordersErr != nil:
 		s.why = r.ordersErr.Error()
@@ -280,6 +295,7 @@ func (e *Executor) adoptNext(r *Reply) error {
 		}
 		if a := e.Params.Adoption(e.State, o.ID, &o.Action); ours && a != nil {
 			r.adopted = true
+			a.Selling = o.Selling
 			return e.adopt(a)
 		}
 		if e.State.IsOwnSell(o.ID) {
@@ -288,14 +304,19 @@ func (e *Executor) adoptNext(r *Reply) error {
 		}
 		s.stray = o.ID
 	}
-	switch {
-	case s.lacked != "" && awaitsStatus:
-	case s.stray != "" || s.lacked != "" && !s.fromArchive:
-		s.unrecorded = Unrecorded{ID: cmp.Or(s.stray, s.lacked)}
-	default:
-		s.endComparison()
+	if s.lacked == "" || !awaitsStatus {
+		s.conclude()
 	}
 	return nil
+}
+
+// conclude ends the comparison, or names the order for which the daemon must pause.
+func (s *startupReconciliation) conclude() {
+	if s.stray != "" || s.lacked != "" && !s.fromArchive {
+		s.unrecorded = Unrecorded{ID: cmp.Or(s.stray, s.lacked)}
+		return
+	}
+	s.endComparison()
 }
 
 // adopt records a listed sell as the open intent.

@@ -66,6 +66,8 @@ func (d *driver) report(x *sdk.Order) spot.OrderReport {
 	switch {
 	case x.Type == sdk.OrderTypeLimit && x.TimeInForce == sdk.TimeInForceTypeIOC:
 		r.Type = spot.Limit
+	case x.Type == sdk.OrderTypeLimit && x.Side == sdk.SideTypeSell:
+		r.Type = spot.RestingLimit
 	case x.Type == sdk.OrderTypeStopLossLimit:
 		r.Type = spot.StopLimit
 	}

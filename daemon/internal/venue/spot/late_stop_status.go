@@ -31,9 +31,8 @@ const balancePause = 3 * time.Second
 // removal is a cancel of our stop that the exchange has confirmed without describing the stop.
 type removal struct {
 	at, checkedAt time.Time
-	// before holds the last balances from before the cancel, and balances reads the current ones.
-	before   core.Account
-	balances func(context.Context) (core.Account, error)
+	// before holds the last balances from before the cancel.
+	before core.Account
 	// holdIsAmbiguous is set if late balances may yet show the end of an earlier stop's hold.
 	holdIsAmbiguous bool
 }
@@ -46,12 +45,11 @@ type presumption struct {
 	sale core.Sale
 }
 
-// noteRemoval notes that the exchange has just responded to the cancel of our stop with r.
-func (v *Venue) noteRemoval(r *OrderReport) {
+// noteRemoval notes that the exchange has just confirmed the cancel of our stop.
+func (v *Venue) noteRemoval() {
 	v.stop.removal = &removal{
 		at:              v.now(),
 		before:          v.balances,
-		balances:        r.Balances,
 		holdIsAmbiguous: venue.Within(v.now(), v.holdOutlastedStopAt, staleness),
 	}
 }
@@ -80,7 +78,7 @@ func (v *Venue) soldNothingMore(ctx context.Context, stop venue.Order) bool {
 		return false
 	}
 	r.checkedAt = v.now()
-	now, err := r.balances(ctx)
+	now, err := v.driver.FreshBalances(ctx)
 	// The last reading may be from before the buy, if the rate limit has had no room since.
 	noneLeft := err == nil && now.Total() >= r.before.Total()
 	lot := v.driver.Market().Lot

@@ -26,7 +26,7 @@ func (v *Venue) openOrders(ctx context.Context, need Need) (all []venue.OpenOrde
 	}
 	open, err := v.driver.Open(ctx, need)
 	for _, r := range open {
-		o := venue.OpenOrder{ID: cmp.Or(r.ID, r.Ref), Stop: r.Type == StopLimit && IsAgentID(r.ID)}
+		o := venue.OpenOrder{ID: cmp.Or(r.ID, r.Ref), Stop: r.isStop() && IsAgentID(r.ID)}
 		if r.Side == core.Buy {
 			o.Stop = false
 			o.BuyLimit, _ = r.Limit.Down() // 0 if it can't be read
@@ -35,6 +35,9 @@ func (v *Venue) openOrders(ctx context.Context, need Need) (all []venue.OpenOrde
 	}
 	return all, err
 }
+
+// isStop reports whether the order has a type that our stop can have.
+func (r *OrderReport) isStop() bool { return r.Type == StopLimit || r.Type == RestingLimit }
 
 // since returns each order with a client order ID once.
 func (v *Venue) since(ctx context.Context, ms int64, need Need) ([]OrderReport, error) {
@@ -69,10 +72,14 @@ func (v *Venue) listed(ctx context.Context, ms int64, need Need) (all []venue.Li
 		o.Side = r.Side
 		o.Qty = s.Keep(r.Qty.Exact())
 		o.Limit = s.Keep(r.Limit.Down())
-		if r.Type == StopLimit {
+		o.Selling = r.Type == RestingLimit && r.State == Open
+		switch {
+		case r.Type == StopLimit:
 			o.Trigger = s.Keep(r.Trigger.Down())
+		case o.Selling:
+			o.Trigger = o.Limit
 		}
-		o.Agent = s.Err == nil && IsAgentID(r.ID) && (r.Type == StopLimit || r.Type == Limit)
+		o.Agent = s.Err == nil && IsAgentID(r.ID) && (r.isStop() || r.Type == Limit)
 		all = append(all, o)
 	}
 	return all, err

@@ -23,6 +23,8 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) (result venue.OrderSta
 	switch {
 	case v.cancelAccepted(o):
 		return v.statusAfterCancel(ctx, o, Unguarded)
+	case o.Unconfirmed && o.Resend:
+		return v.confirmStop(ctx, o)
 	case isExit(o) && v.live.id == o.ID:
 		return v.status(ctx, o, Unguarded)
 	case isStop && !o.Urgent && venue.Within(v.now(), v.stop.restingAt, v.stopStatusAge()):
@@ -110,9 +112,13 @@ func (v *Venue) absent(ctx context.Context, o venue.Order, asked time.Time) venu
 // MaxLife after this process began. With an unknown expiry (0), the time counts from that beginning.
 func (v *Venue) lifeLeft(o venue.Order) time.Duration {
 	server := v.driver.ServerTime()
-	if t, ok := v.termsOf(o.ID); ok {
-		return t.Deadline.Sub(server)
+	if v.changes.id == o.ID && !v.changes.deadline.IsZero() {
+		return v.changes.deadline.Sub(server)
 	}
+	if deadline := v.deadlineOf(o.ID); !deadline.IsZero() {
+		return deadline.Sub(server)
+	}
+	o.Expires = max(o.Expires, o.Next.Expires)
 	age := v.now().Sub(v.begun)
 	if o.Expires == 0 {
 		return -age
