@@ -119,6 +119,7 @@ func (w *world) runProcess() error {
 	w.process = nil
 	if p.tearsTail {
 		w.tearTail()
+		w.guard.doubtAt = time.Now()
 	}
 	w.applyFate()
 	if p.dead() {

@@ -82,6 +82,11 @@ func (b books) entry() fixed.Value {
 	return 0
 }
 
+// lastIsBuy reports whether the agent has sent no order since its last buy.
+func (b books) lastIsBuy() bool {
+	return len(b.orders) > 0 && b.orders[len(b.orders)-1].side == core.Buy
+}
+
 func (b books) open() []order {
 	return slices.DeleteFunc(slices.Clone(b.orders), func(o order) bool { return !o.open })
 }
@@ -197,7 +202,7 @@ func (k kraken) books() books {
 			continue
 		}
 		b.add(o.Manual, order{
-			submission: submission{o.ClientID, core.Side(o.Side), o.Trigger > 0},
+			submission: submission{id: o.ClientID, side: core.Side(o.Side), stop: o.Trigger > 0},
 			open:       o.Status == "open", qty: o.Volume, cost: o.Cost, total: core.Fill{Qty: o.Executed, Fee: o.Fee},
 			limit: o.Limit, trigger: o.Trigger,
 		})
@@ -290,7 +295,7 @@ func (x binance) books() (b books) {
 				fees[t.FeeAsset] += t.Fee
 			}
 			b.add(o.Manual, order{
-				submission: submission{o.PlacedAs, core.Side(strings.ToLower(o.Side)), o.Trigger > 0},
+				submission: submission{id: o.PlacedAs, side: core.Side(strings.ToLower(o.Side)), stop: o.Trigger > 0},
 				open:       o.Open(), qty: o.Qty, cost: o.Cost, limit: o.Price, trigger: o.Trigger,
 				total: core.Fill{
 					Qty:      o.Executed,

@@ -8,7 +8,12 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/test/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/binancetest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/krakentest"
 )
+
+// changesEvery is how many seeds share one in which the exchange may treat a change otherwise than we assume.
+const changesEvery = 6
 
 // script is all that determines a run.
 type script struct {
@@ -151,6 +156,10 @@ func draw(seed uint64) script {
 	}
 	if seed%longLeaseEvery == 4 && s.has("cluster") || *longLeaseFlag {
 		s.addLongLease(r)
+	}
+	if seed%changesEvery == 5 {
+		how := pick(r, slices.Concat(krakentest.AmendBehaviours[1:], binancetest.ReplaceBehaviours[1:])...)
+		s.events = slices.Insert(s.events, 0, event{"changes", how})
 	}
 	if *archiveFlag {
 		s.addArchive(r)

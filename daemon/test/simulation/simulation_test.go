@@ -55,6 +55,9 @@ func TestMain(m *testing.M) {
 	debug.SetGCPercent(1000)  // the heap is small
 	debug.SetTraceback("all") // for the watchdog
 	m.Run()
+	if testing.Verbose() {
+		fmt.Print(guardSummary())
+	}
 }
 
 // seedRange returns the seeds of the flag, or else the first n.

@@ -28,8 +28,8 @@ type openStop struct {
 	cancelledAt time.Time
 	// cancelSent is set while a cancel of ours may take effect.
 	cancelSent bool
-	// queriesInExit counts the queries that have repeated the stop during an exit: see repeat_requests.go.
-	queriesInExit int
+	// queriesInExit and blindQueries count queries that have repeated the stop: see repeat_requests.go.
+	queriesInExit, blindQueries int
 	// removal is set once the exchange has confirmed that cancel: see late_stop_status.go.
 	removal *removal
 }
@@ -144,7 +144,7 @@ func (v *Venue) trackStop(o venue.Order, status venue.OrderStatus) venue.OrderSt
 	case status.Result == core.NotFound: // it may have just closed
 		v.stop = openStop{
 			id: o.ID, cancelledAt: v.stop.cancelledAt, cancelSent: v.stop.cancelSent,
-			queriesInExit: v.stop.queriesInExit,
+			queriesInExit: v.stop.queriesInExit, blindQueries: v.stop.blindQueries,
 		}
 		if _, waiting := v.conclusiveAt[o.ID]; !waiting { // the loop needs this result twice
 			v.conclusiveAt[o.ID] = v.now().Add(venue.ListsLag)

@@ -34,6 +34,9 @@ const (
 	// triesPerQuery is how many copies follow one query. An exit allows queriesInExit such queries.
 	triesPerQuery = 3
 	queriesInExit = 4
+	// blindQueries is how many failed queries are followed by copies that need the balances. More of those
+	// readings would leave no room in Kraken's rate limit for the query.
+	blindQueries = 2
 	// copyLife is the time to live of a copy or a change at a quick exchange.
 	copyLife = 5 * time.Second
 	// sweepTime is for how long the ID of a repeated stop is cancelled after the stop has ended.
@@ -164,8 +167,14 @@ func (v *Venue) confirmStop(ctx context.Context, o venue.Order) venue.OrderStatu
 	if !unknown || status.Replay || v.live.id == o.ID || v.stop.queriesInExit == queriesInExit {
 		return status
 	}
-	if _, unlisted := v.conclusiveAt[o.ID]; unlisted && o.Urgent { // An outage does not use up these tries.
+	switch _, unlisted := v.conclusiveAt[o.ID]; {
+	case unlisted && o.Urgent: // An outage does not use up these tries.
 		v.stop.queriesInExit++
+	case unlisted || !o.SharesAccount():
+	case v.stop.blindQueries == blindQueries:
+		return status
+	default:
+		v.stop.blindQueries++
 	}
 	if v.driver.Refresh(ctx, BeforeSell) != nil {
 		return status

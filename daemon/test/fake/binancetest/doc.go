@@ -14,6 +14,10 @@
 // material is in the repository, so no test repeats the comparison, and the exchange itself was
 // never reached.
 //
+// cancelReplace follows the docs at 0bdd70b. Only their page for the WebSocket API says that the new order
+// may reuse the client order ID, and none says which order a query then finds. State.Replaces has each
+// possible behaviour.
+//
 // Binance.US's description of its markets, as recorded on 2026-09-04, has the same fields as
 // Binance's, and a rate limit of 6,000 units of request weight. Binance refuses to sell BTC/USDT
 // with a limit price more than 20 % below the average price, and so does this fake.

@@ -21,6 +21,10 @@
 // our client does. None of this material is in the repository, so no test repeats the comparison,
 // and the exchange itself was never reached.
 //
+// AmendOrder follows the same description, and the errors in krakenfx/kraken-api-sdk. Neither says whether
+// an amend may move a trigger past the market, whether a triggered stop can be amended, which prices a
+// query then shows, or whether an amend counts as a call. Rules.Amends has each possible behaviour.
+//
 // github.com/dc-deal/FiniexTestingIDE reports on real orders from autumn 2026. A waiting stop order
 // to buy locks its money, and a closed order shows its fee at once. Closed orders can be looked up
 // by the client's ID, a second order with the same ID is refused, and a query for an unknown order
