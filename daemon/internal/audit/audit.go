@@ -175,6 +175,7 @@ func (a *Auditor) book(rec *ledger.Record) (*books, error) {
 		// A change of capital is neither a gain nor a loss.
 		a.own.Cash = a.own.Cash.add(a.settings.Capital).sub(a.own.Capital)
 		a.own.Capital = a.settings.Capital
+		a.inheritStop()
 	}
 	return statedBooks(rec)
 }
@@ -246,7 +247,10 @@ func (a *Auditor) adopt(rec *ledger.Record, b *books) {
 	a.stated = *b
 	if b.Open != nil {
 		b.Open.ID = cmp.Or(b.Open.ID, b.Open.idIn(rec, a.version))
-		b.Open.submittedMS = rec.UnixMilli
+		b.Open.inherited = true // The records since the last boot may be unknown.
+		if b.Open.Stop.SellingMS == 0 {
+			b.Open.submittedMS = rec.UnixMilli
+		}
 	}
 	a.day = window{losses: withoutZeros(b.Losses)}
 	a.manualSales.unbooked = nil // these books may be from before a sale
@@ -305,5 +309,5 @@ func (a *Auditor) compareBooks() error {
 	if err := stated.Position.Reserve.reliesOn(own.Position.Reserve); err != nil {
 		return fmt.Errorf("books.position.%w", err)
 	}
-	return a.day.compare(withoutZeros(stated.Losses))
+	return cmp.Or(a.day.compare(withoutZeros(stated.Losses)), a.compareStop(), a.compareLostBuys())
 }

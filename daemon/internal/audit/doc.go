@@ -13,6 +13,10 @@
 //   - the limit of a sell or an exchange stop is below the floor, or beyond the allowed slippage;
 //   - an exchange stop is not for the whole position, or its trigger is not the stop price;
 //   - an exchange stop is not placed or moved, although the ticks show nothing that prevents it;
+//   - a change of an exchange stop would fail these checks as a new stop or a sell, or sells
+//     without an exit;
+//   - an outcome or the books give an exchange stop other terms than were recorded for it;
+//   - a buy is adopted, or listed as lost, that has not ended as lost with those terms;
 //   - a manual sale exceeds the position, or is booked twice or at other fills than were adopted;
 //   - a tick with fresh prices uses a price above all its quotes;
 //   - a record can be read in two ways, or an outcome contradicts its order;

@@ -113,6 +113,10 @@ func (a *Auditor) checkStopRests(t *tickRecord) error {
 	return nil
 }
 
+// isStop reports whether o, which may be nil, has a trigger. An exchange stop keeps its trigger as
+// the sale.
+func (o *order) isStop() bool { return o != nil && o.Trigger.positive() }
+
 func (o *order) rests() bool {
 	return o != nil && (o.Stop.State == working || o.Stop.State == pendingCancel)
 }
@@ -121,6 +125,7 @@ func (o *order) rests() bool {
 func (a *Auditor) noteCancel(id string) {
 	if o := a.own.Open; o.rests() && o.ID == id {
 		o.Stop.State = pendingCancel
+		o.Stop.Next = nil
 	}
 }
 

@@ -54,6 +54,8 @@ const (
 	// venueDefaultsSince is when the default slippage and the simulated exchange stop began to
 	// depend on the venue.
 	venueDefaultsSince = 26
+	// stopChangesSince is when the books began to state the changes of an exchange stop.
+	stopChangesSince = 27
 )
 
 // useVersion continues with the logic version of a boot record, and reports it if it is suspicious.

@@ -15,6 +15,7 @@ const (
 	soldBelowFloor condition = iota
 	writtenOff
 	boughtBeyondOrder
+	boughtLate
 	feesAboveConfigured
 	gasAboveReserved
 	remainderUnsold

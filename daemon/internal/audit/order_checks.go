@@ -112,10 +112,12 @@ func (a *Auditor) submit(rec *ledger.Record, o *order, prices reading) (err erro
 		err = atMost("act.qty", o.Qty, "the burn's share of the trade's profit", share)
 	case o.Side == sell:
 		err = a.checkSell(o, prices)
+		a.trade.sellTried = a.trade.sellTried || !o.isStop() && !o.isPartialExit()
 	case o.Side != buy:
 		return fmt.Errorf("act.side: expected buy, sell or burn, found %.20q", o.Side)
 	}
 	o.ID = o.idIn(rec, a.version)
+	o.Stop = stopStatus{} // Only later records give a stop a status.
 	o.recorded = new(a.price)
 	o.submittedMS = rec.UnixMilli
 	a.own.Open = o
@@ -123,14 +125,17 @@ func (a *Auditor) submit(rec *ledger.Record, o *order, prices reading) (err erro
 	return err
 }
 
-// adoptSell makes a sell whose record was lost the open order. Its limit can't be checked, because the
-// prices were lost with that record.
-func (a *Auditor) adoptSell(o *order) error {
+// adoptOrder makes a lost buy, a manual sale or a sell whose record was lost the open order. The
+// limit of that sell can't be checked, because the prices were lost with its record.
+func (a *Auditor) adoptOrder(rec *ledger.Record, o *order) error {
+	o.Stop = stopStatus{}
 	switch held := a.own.Position.Qty; {
 	case a.own.Open != nil:
 		return fmt.Errorf("adopt: expected none while order %s is open, found %s", a.own.Open.ID, o.ID)
 	case !o.Qty.positive():
 		return fmt.Errorf("adopt.qty: expected a quantity above 0, found %s", o.Qty)
+	case o.Side == buy && o.ManualSale.Qty.isZero():
+		return a.adoptLostBuy(o)
 	case o.Side == sell && o.ManualSale.Qty.positive():
 		return a.adoptManualSale(o)
 	case o.Side == sell && o.isPartialExit() && o.Qty.below(held): // its signal may be lost too
@@ -139,7 +144,12 @@ func (a *Auditor) adoptSell(o *order) error {
 		return fmt.Errorf("adopt: expected a sell of the position of %s, found a %s of %s", held, o.Side, o.Qty)
 	}
 	a.trade.sellTried = a.trade.sellTried || o.Trigger.isZero() && !o.isPartialExit()
-	o.submittedMS = a.exposure.whole.ToMS
+	if o.isStop() && o.Selling {
+		a.trade.sellTried = true
+		o.Stop.SellingMS = rec.UnixMilli
+	} else {
+		o.submittedMS = a.exposure.whole.ToMS
+	}
 	a.own.Open = o
 	a.report.Orders++
 	return nil
@@ -224,7 +234,6 @@ func (a *Auditor) checkSell(o *order, prices reading) error {
 		)
 	}
 	firstTry := !a.trade.sellTried
-	a.trade.sellTried = a.trade.sellTried || !o.isPartialExit()
 	if a.version < sellLimitsSince {
 		return nil
 	}

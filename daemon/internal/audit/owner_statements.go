@@ -76,7 +76,7 @@ const unusualFillBps = 200
 // noteUnusualFills lists the fills of the order o if one is far better than the prices at its submission.
 func (a *Auditor) noteUnusualFills(rec *ledger.Record, o *order, fills []fill) {
 	prices := cmp.Or(o.recorded, &a.price).all()
-	if o.Trigger.positive() { // A stop fills long after it was placed.
+	if o.isStop() && o.Stop.SellingMS == 0 { // A stop fills long after it was placed.
 		prices = []number{o.Trigger}
 	}
 	if len(prices) == 0 || o.ManualSale.Qty.positive() {

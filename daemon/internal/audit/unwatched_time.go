@@ -16,6 +16,8 @@ import (
 //     all the time since that price is unwatched.
 //   - A stop order rests at a real exchange. If someone else has cancelled or edited it, it counts only until
 //     it was last confirmed. On paper, a stop order depends on the agent's own prices, so it never counts.
+//     Nor does a stop that was changed into the sale and did not fill at once, because it may rest
+//     above the bid.
 //   - A sell order for the whole position is under way, and it fills.
 //
 // Older releases recorded no price between two ticks. If their ticks are far apart, that time is unknown.
@@ -208,6 +210,20 @@ func (a *Auditor) noteSellOutcome(rec *ledger.Record, o *order, out *outcomeReco
 		until = min(until, out.VenueMS)
 	}
 	a.exposure.watched = joined(a.exposure.watched, a.guardedBy(o, until))
+}
+
+// noteSale ends the time for which the stop o counts, if an outcome has changed it into a sale that
+// has not filled.
+func (a *Auditor) noteSale(o, sale *order, out *outcomeRecord) {
+	if out.Result == "filled" {
+		return
+	}
+	until := o.confirmedMS
+	if !o.edited {
+		until = max(until, sale.submittedMS)
+	}
+	a.exposure.watched = joined(a.exposure.watched, a.guardedBy(o, until))
+	o.submittedMS = 0
 }
 
 // guardedBy returns the time for which the sell order o, which may be nil, counts if it has lasted that long.
