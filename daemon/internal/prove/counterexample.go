@@ -238,6 +238,7 @@ var stepMarketNames = [stepMarkets]string{
 	quiet:        "no breach",
 	noQuorum:     "a breach without a quorum",
 	risen:        "the trailing stop has risen",
+	missed:       "the price is below the sale's limit",
 	oneBreach:    "one breach",
 	twoBreaches:  "two breaches in a row",
 	disagreeing:  "two breaches by sources that disagree",
@@ -285,6 +286,12 @@ func (a *response) String() string {
 		s += ", a part filled"
 	case all:
 		s += ", all filled"
+	}
+	if a.moved {
+		s += ", with a new trigger"
+	}
+	if a.selling {
+		s += ", changed into the sale"
 	}
 	if a.transient {
 		s += ", during an outage"
@@ -429,7 +436,9 @@ func describeResult(before *core.State, e *evidence) string {
 	if a := e.decision.Action; a != nil {
 		add("a %s of %s is submitted", a.Side, a.Qty)
 	}
-	if e.decision.Cancel != "" {
+	if e.decision.Change != nil {
+		add("the exchange stop is changed into the sale")
+	} else if e.decision.Cancel != "" {
 		add("the open order is cancelled")
 	}
 	if e.decision.Denied != "" {

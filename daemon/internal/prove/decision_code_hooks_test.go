@@ -20,6 +20,7 @@ func withheld(next core.State, d core.Decision) (core.State, core.Decision) {
 		next.Open = nil
 	}
 	d.Cancel = ""
+	d.Change = nil
 	return next, d
 }
 
@@ -352,6 +353,39 @@ func TestFaultInTheCoordinatorIsRefuted(t *testing.T) {
 					return core.Decide(p, s, &held, f, v)
 				},
 			}, Stops, tiny},
+		{"change: a move loses its trigger",
+			Coordinator{Execute: func(p *core.Params, s core.State, o *core.StepObservation) (core.State, core.Step) {
+				next, step := core.Execute(p, s, o)
+				if step.Change != nil {
+					step.Change.Trigger = 0
+					next.Open.Stop.Next.Trigger = 0
+				}
+				return next, step
+			}}, Stops, tiny},
+		{"change: a step needs no Lease", stepping(func(s *core.State, o *core.StepObservation) {
+			if s.Protected() && !s.SaleRests() && s.Exit != "" {
+				o.Lease = core.LeaseHeld
+			}
+		}), Stops, tiny},
+		{"change: an unconfirmed stop is changed", stepping(func(s *core.State, _ *core.StepObservation) {
+			if s.Stop() != nil && s.Open.Stop.State == core.StopPendingNew && s.Exit != "" {
+				s.Open = new(*s.Open)
+				s.Open.Stop.State = core.StopWorking
+			}
+		}), Stops, tiny},
+		{"change: a sale that rests is never replaced",
+			Coordinator{
+				Decide: func(
+					p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts,
+				) (core.State, core.Decision) {
+					next, d := core.Decide(p, s, o, f, v)
+					if s.SaleRests() {
+						next.Open = s.Open
+						return withheld(next, d)
+					}
+					return next, d
+				},
+			}, Trapped, tiny},
 		{"the specs are not told of an exit between ticks",
 			Coordinator{Assess: func(p *core.Params, s *core.State, o *core.Observation) core.Facts {
 				f := core.Assess(p, s, o)

@@ -11,8 +11,8 @@ import (
 type situation struct {
 	qty            uint8 // qty is the position's size, in halves of a trade.
 	open, openSell bool
-	// These say whether an exchange stop is open, can be cancelled, and rests at the venue.
-	hasStop, cancellable, working bool
+	// These say whether an exchange stop is open, and whether it rests at the venue.
+	hasStop, cancellable bool
 	// kernelDisagrees is set if the kernel is wrong about holding a position, and no unresolved
 	// order explains that.
 	kernelDisagrees         bool
@@ -91,14 +91,14 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	// The balance matters only with a position, and only if no order is unresolved. The smallest
 	// simulated position cannot be halved, so half of it counts as empty.
 	switch {
-	case s.qty == 0 || s.open && !s.working || o.reconciling:
+	case s.qty == 0 || s.open && !s.cancellable || o.reconciling:
 		o.balance = balanceWhole
 	case s.qty == 1 && o.balance == balanceHalf:
 		o.balance = balanceEmpty
 	}
 	// No order is submitted without the Lease, or while an exchange stop is open. A low balance
 	// then only causes an anomaly.
-	if (o.lease == leaseLost || s.working) && o.balance != balanceWhole {
+	if (o.lease == leaseLost || s.cancellable) && o.balance != balanceWhole {
 		o.event = max(o.event, autoAnomaly)
 		o.balance = balanceWhole
 	}
@@ -176,7 +176,7 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 // mayCountAsClean reports whether a tick with known balances could count towards the end of a
 // quarantine.
 func (s situation) mayCountAsClean(o conditions, f uint8) bool {
-	resolved := !o.reconciling && (!s.open || s.working)
+	resolved := !o.reconciling && (!s.open || s.cancellable)
 	calm := o.event == noAnomaly && s.pendingAnomaly == noAnomaly
 	return s.quarantined && !o.released && f == fresh && resolved && calm
 }

@@ -32,6 +32,7 @@ const (
 	quiet        = iota
 	noQuorum     // A stop is hit, but too few sources respond.
 	risen        // The trailing stop has risen, so the exchange stop is out of date.
+	missed       // The price has fallen below the limit of the resting sale.
 	oneBreach    // Only the latest reading hits a stop, and the venue's bid does not confirm it.
 	twoBreaches  // A stop is hit at two readings in a row.
 	disagreeing  // Two readings hit a stop, but their sources disagree.
@@ -98,8 +99,10 @@ func (o *stepChoice) needed(b *book) bool {
 		o.reconciling && o.lease != leaseHeld,
 		// Without a position, the price does not matter.
 		o.market != quiet && b.qty == 0,
-		// During an exit, it matters only whether the price is above the exchange stop's trigger.
-		o.market != quiet && o.market != twoBreaches && b.exitPending,
+		// During an exit, it matters only whether the price is above the exchange stop's trigger, and
+		// above the limit of a resting sale.
+		o.market != quiet && o.market != twoBreaches && o.market != missed && b.exitPending,
+		o.market == missed && b.stop != stopSelling,
 		// Rejected sells matter only if an exchange stop could otherwise be cancelled.
 		o.sellsRejected && (!b.cancellable() || blocked),
 		// While orders are blocked or the balance is off, all confirmed breaches act like
@@ -145,7 +148,7 @@ func (w *world) prepareStep(s *core.State, o *stepChoice) *core.StepObservation 
 		m.fresh = belowQuorum
 	}
 	switch o.market {
-	case quiet, risen:
+	case quiet, risen, missed:
 	case atOwnStop:
 		c.risk = ownStop
 	case atOwnTarget:
@@ -171,6 +174,9 @@ func (w *world) prepareStep(s *core.State, o *stepChoice) *core.StepObservation 
 		NoStop:      o.tried&triedStop != 0,
 	}
 	switch r := &obs.Reading; o.market {
+	case missed:
+		r.Quotes[0].Price = fallenPrice
+		r.Quotes[1].Price = fallenPrice
 	case disagreeing:
 		r.Quotes[0].Price = price * 9 / 10
 	case bidOnly:
@@ -216,27 +222,57 @@ func (j *judgement) step(o *stepChoice, before, after *core.State, d *core.Step)
 	j.expect(Stops, !needsStop || act != nil && act.Trigger > 0 && act.Qty == held,
 		"a position has no order, and no exchange stop is placed for all of it")
 	j.cancel(before, d.Cancel, d.Obs.Lease, o.flatten, o.reconciling || o.sellsRejected)
+	if !d.ForPartialExit {
+		j.change(before, after, d.Cancel, d.Change, o.market == missed)
+	}
 }
 
-// cancel checks that an exchange stop is cancelled only if a sell or a new stop can be submitted
-// next. blocked is true during startup reconciliation, and while the venue rejects sells.
+// change checks the new terms of an exchange stop, which may be nil. id is the order that the decision
+// changes or cancels, so a change also meets the conditions of cancel, such as the Lease. missed is true
+// if the price is below the limit of a resting sale.
+func (j *judgement) change(before, after *core.State, id string, terms *core.Action, missed bool) {
+	stop := before.Stop()
+	if stop == nil || id == "" {
+		j.expect(Stops, terms == nil, "a change names no exchange stop")
+		return
+	}
+	j.expect(Stops, before.Protected(), "an exchange stop is changed or cancelled before the venue has confirmed it")
+	if terms == nil {
+		saleIsStuck := stop.Stop.SellingMS != 0 && !missed
+		j.expect(Stops, saleIsStuck || stop.Qty != before.Position.Qty || stop.Qty == 0,
+			"the exchange stop is cancelled although it could be changed")
+		return
+	}
+	j.expect(Stops, (terms.Trigger == 0) == (after.Exit != ""),
+		"the exchange stop is changed into a sale without a pending exit, or is only moved despite one")
+	j.expect(Stops, terms.Side == core.Sell && terms.Qty == before.Position.Qty && stop.Qty == terms.Qty,
+		"a change is for something other than a sell of the position")
+	j.expect(Stops, after.Open != nil && after.Open.Stop.Next == *terms, "a change is sent, but not recorded")
+}
+
+// cancel checks that an exchange stop is changed or cancelled only if a sell or a new stop can be
+// submitted next. blocked is true during startup reconciliation, and while the venue rejects sells.
 func (j *judgement) cancel(before *core.State, id string, lease core.LeaseState, flatten, blocked bool) {
 	safe := !blocked && (lease == core.LeaseHeld || lease == core.LeaseMarginThin && flatten)
 	j.expect(Stops, id == "" || before.Stop() == nil || safe,
-		"the exchange stop is cancelled although no order may be able to follow")
+		"the exchange stop is changed or cancelled although no order may be able to follow")
 }
 
-// outcome checks that a partly filled or rejected exchange stop orders the exit of what remains.
+// beginsExit reports whether an exchange stop has filled, was rejected, or has become the sale.
+func beginsExit(out *core.Outcome) bool {
+	selling := out.Changed != nil && out.Changed.Trigger == 0
+	return out.Stop && (len(out.Fills) > 0 || out.Result == core.Rejected && !out.Transient || selling)
+}
+
+// outcome checks that such an outcome orders the exit of what remains.
 func (j *judgement) outcome(after *core.State, out *core.Outcome) {
-	ends := len(out.Fills) > 0 || out.Result == core.Rejected && !out.Transient
-	j.expect(Stops, !out.Stop || !ends || after.Position.Qty == 0 || after.Exit != "",
-		"the exchange stop is filled in part or rejected, and the exit is not ordered")
+	j.expect(Stops, !beginsExit(out) || after.Position.Qty == 0 || after.Exit != "",
+		"the exchange stop is filled in part, rejected or changed into a sale, and the exit is not ordered")
 }
 
 // afterOutcome returns the history, updated with the venue's report on an order.
 func (hist history) afterOutcome(before *core.State, out *core.Outcome) history {
-	ends := len(out.Fills) > 0 || out.Result == core.Rejected && !out.Transient
-	hist.stoppedOut = hist.stoppedOut || out.Stop && ends && before.Exit == ""
+	hist.stoppedOut = hist.stoppedOut || beginsExit(out) && before.Exit == ""
 	hist.unfilled = hist.unfilled ||
 		hist.bought && out.Side == core.Buy && out.Result == core.Cancelled && before.Position.Qty == 0
 	return hist

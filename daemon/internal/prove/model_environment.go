@@ -18,6 +18,12 @@ const (
 	price = 100 * unit
 	cash  = 1_000_000 * unit
 	nowMS = 1 << 40
+	// changedMS is when an exchange stop was changed into the sale. That is long ago, because the graph
+	// has no clock.
+	changedMS = 1
+	// saleLimit is the limit price of a sell, and fallenPrice a price at which that sell misses.
+	saleLimit   = price - 2*unit
+	fallenPrice = saleLimit - unit
 	// overshoot is how much worse than its limit price an order may be filled.
 	overshoot = unit
 	// shareBps is the share of the cash that a simulated buy spends. It pays for 2.97 units, which
@@ -109,6 +115,7 @@ func newWorld(l Limits) *world {
 			BurnShareBps:         1000,
 			EmergencySlippageBps: emergencyBps,
 			StopStepBps:          stepBps,
+			ChangesStop:          true,
 			MostGainBps:          1000,
 			CooldownTicks:        l.CooldownTicks,
 			Capital:              cash,

@@ -1,6 +1,8 @@
 package prove
 
 import (
+	"slices"
+
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -17,6 +19,9 @@ type response struct {
 	// An exchange stop is rejected because of an outage (transient), or because it would trigger at
 	// once (wouldTrigger).
 	transient, wouldTrigger bool
+	// An exchange stop has a new trigger (moved), or has been changed into the sale (selling). Either may
+	// be reported at any time, because a change can arrive late, and its record can be lost.
+	moved, selling bool
 }
 
 type amount uint8
@@ -49,9 +54,21 @@ var responses = func() (list []response) {
 	for _, r := range []core.Result{core.Pending, core.Cancelled, core.Rejected, core.NotFound, core.Ambiguous} {
 		list = append(list, response{result: r})
 	}
+	// A change that fails leaves the stop Pending. After one that is rejected, the venue cancels the stop.
+	for _, a := range slices.Clone(list) {
+		if !a.slip && (a.fill != none || a.result == core.Pending || a.result == core.Cancelled) {
+			moved, selling := a, a
+			moved.moved = true
+			selling.selling = true
+			list = append(list, moved, selling)
+		}
+	}
 	return append(list, response{result: core.Rejected, transient: true},
 		response{result: core.Rejected, wouldTrigger: true})
 }()
+
+// changed reports whether the response states new terms of an exchange stop.
+func (a *response) changed() bool { return a.moved || a.selling }
 
 // fits reports whether the venue may give this response about the open intent of b. It never sells
 // more than we hold.
@@ -61,6 +78,8 @@ func (a *response) fits(b *book) bool {
 	}
 	order := sides[b.openSide] != core.Burn
 	switch {
+	case a.changed() && (b.stop == noStop || b.qty == 0):
+		return false
 	case a.transient || a.wouldTrigger:
 		return b.stop != noStop
 	case a.result == core.Rejected && b.stop != noStop:
@@ -80,10 +99,11 @@ func (a *response) fits(b *book) bool {
 
 // canExit reports whether the response brings the agent closer to being flat. An open sell must
 // fill, at least in part. Any other order must reach a final status, so that a sell can follow. An
-// exchange stop may stay open until its cancel is requested.
+// exchange stop must be confirmed, and may then stay open until its change or cancel is requested. So
+// may a sale that already rests: core must replace it.
 func (a *response) canExit(b *book) bool {
 	if b.stop != noStop {
-		return b.cancellable() || a.result.Final()
+		return b.cancellable() || a.result.Final() || b.stop == stopPendingNew && a.result == core.Pending
 	}
 	if sides[b.openSide] == core.Sell {
 		return a.result == core.Filled || a.result == core.Partial
@@ -95,7 +115,8 @@ func (a *response) canExit(b *book) bool {
 // limit price. A sell that can no longer be filled is cancelled instead. An exchange stop may also
 // stay open, or be cancelled.
 func (a *response) faultFree(b *book) bool {
-	if b.stop != noStop && (a.result == core.Cancelled || b.cancellable() && *a == response{result: core.Pending}) {
+	staysOpen := b.stop != stopPendingCancel && *a == response{result: core.Pending}
+	if b.stop != noStop && (a.result == core.Cancelled || staysOpen) {
 		return true
 	}
 	if sides[b.openSide] == core.Sell && b.openQty > b.qty {
@@ -110,7 +131,7 @@ func (a *response) fitsFallback(b *book) bool {
 	switch {
 	case b.qty == 0:
 		return false
-	case !a.result.Final() || a.result == core.NotFound || a.transient || a.wouldTrigger:
+	case !a.result.Final() || a.result == core.NotFound || a.transient || a.wouldTrigger || a.changed():
 		return false
 	case a.result == core.Filled:
 		return a.fill == all
@@ -135,6 +156,13 @@ func (a *response) outcome(s *core.State, fallback bool) *core.Outcome {
 	}
 	out := &core.Outcome{Intent: seq, ID: id, Side: order.Side, Result: a.result, Reason: "reported",
 		Stop: order.Trigger > 0, Transient: a.transient, WouldTrigger: a.wouldTrigger}
+	switch {
+	case a.moved:
+		out.Changed = &order
+	case a.selling:
+		out.Changed = &core.Action{Side: core.Sell, Limit: saleLimit, Reference: price, Reason: order.Reason}
+		out.MS = changedMS
+	}
 	if a.fill == none {
 		return out
 	}

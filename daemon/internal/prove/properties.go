@@ -88,7 +88,8 @@ var statements = [disciplines]struct {
 			"a pending exit ends within three ticks while the venue fills orders and the Lease holds, " +
 			"not counting the seconds that it is left to an exchange stop; " +
 			"after a stop, the strategy buys only on a new signal; its stop never falls; an " +
-			"exchange stop is cancelled only if an order can follow; a part is sold only if the strategy asks, " +
+			"exchange stop is changed or cancelled only once it is confirmed, and if an order can follow; " +
+			"it becomes a sale only for a pending exit; a part is sold only if the strategy asks, " +
 			"and the rest gets its stop next",
 		StopSale,
 	},

@@ -380,6 +380,10 @@ func seesBetweenTicks(d Discipline, last *Step, before, after *core.State) bool 
 	if s.Cancel != "" && s.Obs.Account.SellsRejected {
 		return d == Stops
 	}
+	if s.Change != nil {
+		sellsWithoutExit := s.Change.Trigger == 0 && after.Exit == ""
+		return d == Stops && (sellsWithoutExit || s.Obs.Lease != core.LeaseHeld || !before.Protected())
+	}
 	first := s.Obs.First
 	lasted := !first.IsZero() && s.Obs.Reading.MS-first.MS >= core.ConfirmMS &&
 		(first.Quotes[1].Err == "" || first.Bid > 0)

@@ -250,6 +250,7 @@ func (j *judgement) tick(hist trade, e *evidence) {
 	j.expect(Profit, !hist.stoppedOut || s.BurnArmed || !e.after.BurnArmed,
 		"a burn is armed for an exit that began between ticks")
 	j.cancel(s, d.Cancel, e.obs.Lease, e.obs.Flatten, e.obs.Reconciling != "" || e.obs.Account.SellsRejected)
+	j.change(s, e.after, d.Cancel, d.Change, false)
 	if e.params.Strategy.Kind != "" {
 		j.strategy(hist, e, buy)
 	}

@@ -19,15 +19,18 @@ const (
 	atStep           // An exit is pending, and its next execution step follows at once.
 )
 
-// These constants are the states of an exchange stop, from absent to being cancelled.
+// These constants are the states of an exchange stop.
 const (
 	noStop = iota
 	stopPendingNew
 	stopWorking
-	stopPendingCancel
+	stopPendingCancel // A change or a cancel is recorded, and the venue has not confirmed it.
+	stopSelling       // The stop has been changed into the sale, which rests.
 )
 
-var stopStates = [...]core.StopState{"", core.StopPendingNew, core.StopWorking, core.StopPendingCancel}
+var stopStates = [...]core.StopState{
+	"", core.StopPendingNew, core.StopWorking, core.StopPendingCancel, core.StopWorking,
+}
 
 // node is an abstract state of the whole system, without amounts, names or times. It has two
 // halves, the trading state and the tick counters, which interact only through a few bits. So a
@@ -83,8 +86,9 @@ type counts struct {
 
 var sides = [...]core.Side{"", core.Buy, core.Sell, core.Burn}
 
-// cancellable reports whether an exchange stop is open, and not being cancelled.
-func (b *book) cancellable() bool { return b.stop == stopPendingNew || b.stop == stopWorking }
+// cancellable reports whether an exchange stop rests at the venue, so that it may be changed or
+// cancelled.
+func (b *book) cancellable() bool { return b.stop == stopWorking || b.stop == stopSelling }
 
 // states returns the states of all specs.
 func (n *node) states() specStates {
@@ -99,7 +103,7 @@ func (n *node) states() specStates {
 func (n *node) situation(fullState, edited bool) situation {
 	// Core compares the kernel's position with the ledger's only if no order is open, or only a
 	// working exchange stop with no exit pending.
-	compared := n.openSide == 0 || n.stop == stopWorking && !n.exitPending
+	compared := n.openSide == 0 || n.cancellable() && !n.exitPending
 	return situation{
 		qty:             n.qty,
 		open:            n.openSide != 0,
@@ -107,7 +111,6 @@ func (n *node) situation(fullState, edited bool) situation {
 		burnArmed:       n.burnArmed,
 		hasStop:         n.stop != noStop,
 		cancellable:     n.cancellable(),
-		working:         n.stop == stopWorking,
 		breach:          n.breach,
 		kernelDisagrees: compared && !n.breach && !n.buyUnfilled && n.holding != (n.qty > 0),
 		filledLate:      n.qty > 0 && !n.holding && !n.exitPending,
@@ -155,7 +158,7 @@ func (x *explorer) template(b *book) core.State {
 			Seq:       1,
 			ID:        fallbackID,
 			Qty:       s.Position.Qty,
-			Limit:     price - 2*unit,
+			Limit:     saleLimit,
 			Reference: price,
 		}
 	}
@@ -177,7 +180,7 @@ func (x *explorer) template(b *book) core.State {
 		case core.Buy:
 			open.Limit = price + unit
 		case core.Sell:
-			open.Limit = price - 2*unit
+			open.Limit = saleLimit
 		}
 		if b.partialExit {
 			open.Reason = reason.ScaleOut
@@ -186,6 +189,9 @@ func (x *explorer) template(b *book) core.State {
 			open.Trigger = stopTrigger
 			open.Reason = stoppedOut.Reason
 			open.Stop = core.StopStatus{State: stopStates[b.stop]}
+		}
+		if b.stop == stopSelling {
+			open.Stop.SellingMS = changedMS
 		}
 		s.Open = &open
 	}
@@ -290,6 +296,11 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, hist
 			}
 		}
 		n.stop = uint8(slices.Index(stopStates[:], o.Stop.State))
+		// While a change is pending, the old and the new terms are dropped. No decision reads them,
+		// and the venue's next response may leave the order as either a stop or a sale.
+		if s.SaleRests() {
+			n.stop = stopSelling
+		}
 		// No decision depends on whether an exchange stop's status is unknown, so that is dropped.
 		n.ambiguous = o.Ambiguous && n.stop == noStop
 		n.partialExit = o.IsPartialExit()

@@ -634,6 +634,46 @@ var causes = []cause{
 		set: func(w *world) { w.exitUnderStop(0, 99*one-tiny, 97*one, true) },
 	},
 	{
+		name: "an exchange stop that becomes the sale", parts: "orders",
+		exits: reason.StopLoss, traits: heldOnly | watched | atOnce | delays,
+		set: func(w *world) { w.exitByChange(core.StopWorking, true) },
+	},
+	{
+		name: "an unconfirmed stop that the venue repeats", parts: "orders",
+		exits: reason.StopLoss, traits: heldOnly | watched | atOnce | delays,
+		set: func(w *world) { w.exitByChange(core.StopPendingNew, false) },
+	},
+	{
+		name: "an unconfirmed stop at a venue without changes", parts: "orders",
+		exits: reason.StopLoss, traits: heldOnly | watched | atOnce | delays,
+		set: func(w *world) {
+			w.exitUnderStop(0, 90*one, 88*one, true)
+			w.s.Open.Stop.State = core.StopPendingNew
+		},
+	},
+	{
+		name: "a sale that is about to fill", parts: "orders",
+		exits: reason.StopLoss, traits: heldOnly | watched | atOnce | delays,
+		set: func(w *world) { w.restingSale(2999, price) },
+	},
+	{
+		name: "a sale that rests although the bid meets its limit", parts: "orders",
+		exits: reason.StopLoss, traits: heldOnly | watched | atOnce | delays,
+		set: func(w *world) {
+			w.restingSale(3000, price)
+			w.want.swaps = true
+		},
+	},
+	{
+		name: "a sale that has missed", parts: "orders",
+		exits: reason.StopLoss, traits: heldOnly | watched | atOnce | delays,
+		set: func(w *world) {
+			w.restingSale(0, price+tiny)
+			w.want.swaps = true
+			w.want.changes = true
+		},
+	},
+	{
 		name: "a sell that the venue keeps refusing", parts: "orders", exits: reason.StopLoss,
 		traits: heldOnly | watched | atOnce | delays,
 		set: func(w *world) {

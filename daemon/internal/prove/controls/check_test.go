@@ -282,7 +282,7 @@ func (c *checker) judgeExit(v *verdict) {
 	after := &c.next
 	code := cmp.Or(c.exits, v.exits)
 	c.judgeSell(code != "", after.Exit, d.Action)
-	c.judgeCancel(d.Cancel)
+	c.judgeCancel(d.Cancel, d.Change)
 	recorded := code == after.Exit || code == d.Facts.Risk.Reason
 	c.expect(recorded || !c.hasOneReason(v.exits), "the exit has another reason")
 	if len(c.set) == 0 && v.out.Buy && !v.missing {
@@ -312,10 +312,14 @@ func (c *checker) judgeSell(required bool, exit reason.Code, order *core.Action)
 	}
 }
 
-// judgeCancel checks whether a tick or a step cancels the exchange stop. Only a single cause
-// decides that, because a second one may keep the stop or move the mark.
-func (c *checker) judgeCancel(id string) {
-	c.expect(len(c.set) > 1 || (id != "") == c.w.want.swaps, "the exchange stop is wrongly kept or cancelled")
+// judgeCancel checks whether a tick or a step cancels the exchange stop, or changes it to new terms.
+// Only a single cause decides that, because a second one may keep the stop or move the mark.
+func (c *checker) judgeCancel(id string, terms *core.Action) {
+	want := &c.w.want
+	c.expect(len(c.set) > 1 || (id != "") == want.swaps, "the exchange stop is wrongly kept or cancelled")
+	c.expect(len(c.set) > 1 || (terms != nil) == want.changes, "the exchange stop is wrongly changed or swapped")
+	c.expect(terms == nil || terms.Trigger == 0 && terms.Qty == qty && terms.Limit >= want.floor,
+		"the exchange stop is changed into something other than a sale of the position above the floor")
 }
 
 // judgeBooks checks the equity peak, the day's baseline and the day's loss, which later ticks rely on.
@@ -352,6 +356,6 @@ func (c *checker) step(move string, sinceMS int64, exits bool) {
 	c.Ticks++
 	c.move = move
 	c.judgeSell(exits, next.Exit, d.Act)
-	c.judgeCancel(d.Cancel)
+	c.judgeCancel(d.Cancel, d.Change)
 	c.expect(!exits || len(c.set) > 1 || next.Exit == c.exits, "the exit has another reason")
 }

@@ -43,6 +43,8 @@ type world struct {
 		floor, lostInDay fixed.Value
 		// swaps is true if the exchange stop must be cancelled, unless another cause keeps it.
 		swaps bool
+		// changes is true if the stop must be changed into the sale, in place of that cancel.
+		changes bool
 	}
 }
 
@@ -179,6 +181,23 @@ func (w *world) exitUnderStop(ageMS int64, trigger, limit fixed.Value, swaps boo
 		Stop:   core.StopStatus{State: core.StopWorking},
 	}
 	w.want.swaps = swaps
+}
+
+// exitByChange sets an exit at a venue that changes the exchange stop, which is far below the market.
+// changes is true if the stop must become the sale now.
+func (w *world) exitByChange(state core.StopState, changes bool) {
+	w.exitUnderStop(0, 90*one, 88*one, changes)
+	w.p.ChangesStop = true
+	w.s.Open.Stop.State = state
+	w.want.changes = changes
+}
+
+// restingSale sets an exchange stop that was changed into a sale with this limit ageMS ago.
+func (w *world) restingSale(ageMS int64, limit fixed.Value) {
+	w.exitByChange(core.StopWorking, false)
+	w.s.SellTried = true
+	w.s.Open.Limit = limit
+	w.s.Open.Stop.SellingMS = now - ageMS
 }
 
 // quote sets the prices of the two sources.

@@ -43,6 +43,7 @@ func gaps() []gap {
 		{"not proven: a gap in the prices on paper", []string{"Observation.Account.Gap"}},
 		{"not proven: an optional exchange stop", []string{"Params.StopOptional"}},
 		{"not proven: the command for a partial exit", []string{"Reduce"}},
+		{"not proven: a buy that was given up, and fills after all", []string{"LateBuy"}},
 		{"not proven: recovery", []string{
 			"Observation.Reconciled", "Observation.Verified", "Observation.Reported", "Observation.BalanceUnsettled",
 			"LedgerFailed", "Recovered", "LedgerLost",
