@@ -131,8 +131,8 @@ func (x *explorer) countsAt(c counts) (uint32, error) {
 // representative returns the ID of a trading state that behaves like b in a tick, so that both
 // share cached results. It ignores three differences: pending anomalies count as anomalies of the
 // tick, only the side of an open intent matters, and a fresh tick does not depend on whether an
-// earlier one was fresh. The quantity of a resting stop is kept, because it decides between a change
-// and a swap.
+// earlier one was fresh. The quantity of a resting stop is kept, because it decides between a
+// change and a swap.
 func (x *explorer) representative(b uint32, fresh bool) uint32 {
 	list := &x.memo.canon[0]
 	if fresh {

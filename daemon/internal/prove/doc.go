@@ -45,9 +45,10 @@
 //   - The user may order flatten, or release the quarantine.
 //   - The venue may report any status for every order and burn, immediately or later. See
 //     responses.
-//   - A change of the exchange stop may be confirmed, fail, stay unclear, or end as a cancel because
-//     the venue rejects it. The sale that it makes may fill, fill in part or rest. The price may
-//     fall below a resting sale's limit at a step. New terms may also show without a request.
+//   - A change of the exchange stop may be confirmed, fail, stay unclear, or end as a cancel
+//     because the venue rejects it. The sale that it makes may fill, fill in part or rest. The
+//     price may fall below a resting sale's limit at a step. New terms may also show without a
+//     request.
 //   - Any number of execution steps may happen between two ticks, with or without a confirmed
 //     breach, a risen trailing stop, a signal to sell a part, and any balance and Lease. Each may
 //     place an exchange stop or not, so one proof covers agents with and without one. See
@@ -135,8 +136,9 @@
 //     submitted, and that a restart replays it.
 //   - How a venue repeats a lost or late request about an exchange stop, and which limit a step
 //     found breached. The tests of loop and the venue conformance suite cover them.
-//   - The paper venue's swap. The graph has core.Params.ChangesStop. Without it, core cancels a stop
-//     where it would change it, and also one that is unconfirmed. The tests in controls cover that.
+//   - The paper venue's swap. The graph has core.Params.ChangesStop. Without it, core cancels a
+//     stop where it would change it, and also one that is unconfirmed. The tests in controls cover
+//     that.
 //   - The adoption of a buy that was given up, and that fills after all. No buy in the graph fills
 //     after its final status. The tests of core and the simulation cover that.
 //   - An optional exchange stop, whose rejection keeps the position. Every stop in the graph is a

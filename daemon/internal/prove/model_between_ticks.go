@@ -99,8 +99,8 @@ func (o *stepChoice) needed(b *book) bool {
 		o.reconciling && o.lease != leaseHeld,
 		// Without a position, the price does not matter.
 		o.market != quiet && b.qty == 0,
-		// During an exit, it matters only whether the price is above the exchange stop's trigger, and
-		// above the limit of a resting sale.
+		// During an exit, it matters only whether the price is above the exchange stop's trigger,
+		// and above the limit of a resting sale.
 		o.market != quiet && o.market != twoBreaches && o.market != missed && b.exitPending,
 		o.market == missed && b.stop != stopSelling,
 		// Rejected sells matter only if an exchange stop could otherwise be cancelled.
@@ -227,9 +227,9 @@ func (j *judgement) step(o *stepChoice, before, after *core.State, d *core.Step)
 	}
 }
 
-// change checks the new terms of an exchange stop, which may be nil. id is the order that the decision
-// changes or cancels, so a change also meets the conditions of cancel, such as the Lease. missed is true
-// if the price is below the limit of a resting sale.
+// change checks the new terms of an exchange stop, which may be nil. id is the order that the
+// decision changes or cancels, so a change also meets the conditions of cancel, such as the Lease.
+// missed is true if the price is below the limit of a resting sale.
 func (j *judgement) change(before, after *core.State, id string, terms *core.Action, missed bool) {
 	stop := before.Stop()
 	if stop == nil || id == "" {

@@ -18,8 +18,8 @@ const (
 	price = 100 * unit
 	cash  = 1_000_000 * unit
 	nowMS = 1 << 40
-	// changedMS is when an exchange stop was changed into the sale. That is long ago, because the graph
-	// has no clock.
+	// changedMS is when an exchange stop was changed into the sale. That is long ago, because the
+	// graph has no clock.
 	changedMS = 1
 	// saleLimit is the limit price of a sell, and fallenPrice a price at which that sell misses.
 	saleLimit   = price - 2*unit

@@ -19,8 +19,9 @@ type response struct {
 	// An exchange stop is rejected because of an outage (transient), or because it would trigger at
 	// once (wouldTrigger).
 	transient, wouldTrigger bool
-	// An exchange stop has a new trigger (moved), or has been changed into the sale (selling). Either may
-	// be reported at any time, because a change can arrive late, and its record can be lost.
+	// An exchange stop has a new trigger (moved), or has been changed into the sale (selling).
+	// Either may be reported at any time, because a change can arrive late, and its record can be
+	// lost.
 	moved, selling bool
 }
 
@@ -54,7 +55,8 @@ var responses = func() (list []response) {
 	for _, r := range []core.Result{core.Pending, core.Cancelled, core.Rejected, core.NotFound, core.Ambiguous} {
 		list = append(list, response{result: r})
 	}
-	// A change that fails leaves the stop Pending. After one that is rejected, the venue cancels the stop.
+	// A change that fails leaves the stop Pending. After one that is rejected, the venue cancels
+	// the stop.
 	for _, a := range slices.Clone(list) {
 		if !a.slip && (a.fill != none || a.result == core.Pending || a.result == core.Cancelled) {
 			moved, selling := a, a
@@ -99,8 +101,8 @@ func (a *response) fits(b *book) bool {
 
 // canExit reports whether the response brings the agent closer to being flat. An open sell must
 // fill, at least in part. Any other order must reach a final status, so that a sell can follow. An
-// exchange stop must be confirmed, and may then stay open until its change or cancel is requested. So
-// may a sale that already rests: core must replace it.
+// exchange stop must be confirmed, and may then stay open until its change or cancel is requested.
+// So may a sale that already rests: core must replace it.
 func (a *response) canExit(b *book) bool {
 	if b.stop != noStop {
 		return b.cancellable() || a.result.Final() || b.stop == stopPendingNew && a.result == core.Pending

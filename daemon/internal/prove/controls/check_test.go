@@ -312,8 +312,8 @@ func (c *checker) judgeSell(required bool, exit reason.Code, order *core.Action)
 	}
 }
 
-// judgeCancel checks whether a tick or a step cancels the exchange stop, or changes it to new terms.
-// Only a single cause decides that, because a second one may keep the stop or move the mark.
+// judgeCancel checks whether a tick or a step cancels the exchange stop, or changes it to new
+// terms. Only a single cause decides that, because a second one may keep the stop or move the mark.
 func (c *checker) judgeCancel(id string, terms *core.Action) {
 	want := &c.w.want
 	c.expect(len(c.set) > 1 || (id != "") == want.swaps, "the exchange stop is wrongly kept or cancelled")

@@ -183,8 +183,8 @@ func (w *world) exitUnderStop(ageMS int64, trigger, limit fixed.Value, swaps boo
 	w.want.swaps = swaps
 }
 
-// exitByChange sets an exit at a venue that changes the exchange stop, which is far below the market.
-// changes is true if the stop must become the sale now.
+// exitByChange sets an exit at a venue that changes the exchange stop, which is far below the
+// market. changes is true if the stop must become the sale now.
 func (w *world) exitByChange(state core.StopState, changes bool) {
 	w.exitUnderStop(0, 90*one, 88*one, changes)
 	w.p.ChangesStop = true
