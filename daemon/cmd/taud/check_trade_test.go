@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -22,14 +21,7 @@ func TestCheckTradesOnlyWithConsentAndAnIdleAgentLong(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	exchange := binancetest.New(apiKey, apiSecret, time.Now)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		exchange.ServeHTTP(w, r)
-		exchange.With(func(s *binancetest.State) {
-			if len(s.Orders) == 5 { // the rehearsal would wait a minute for its last stop
-				s.Bid = s.Orders[4].Trigger
-			}
-		})
-	}))
+	server := httptest.NewServer(exchange)
 	defer server.Close()
 	n := newNewcomer(t)
 	trade := func(answer string, wantCode int, want string) {
@@ -52,8 +44,8 @@ func TestCheckTradesOnlyWithConsentAndAnIdleAgentLong(t *testing.T) {
 	trade("", exitUnsaid, "not confirmed")
 	trade("y\n", exitGood, "the rehearsal passed")
 	exchange.With(func(s *binancetest.State) {
-		if len(s.Orders) != 5 {
-			t.Errorf("expected a buy, three stops and a sell, found %d orders", len(s.Orders))
+		if len(s.Orders) != 6 {
+			t.Errorf("expected a buy, three stops and two sells, found %d orders", len(s.Orders))
 		}
 	})
 	paths, _ := filepath.Glob(filepath.Join(agentIn(t, n.dir).Dir, "transcript-*.json"))

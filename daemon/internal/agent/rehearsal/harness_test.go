@@ -168,7 +168,15 @@ func (w watched) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 }
 
 func (w watched) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
-	w.calls += fmt.Sprintf("cancel(urgent=%v,successor=%v) ", o.Urgent, o.Successor.Trigger > 0)
+	call := "cancel"
+	if o.Next.Side != "" && !o.Abandon {
+		call = "change"
+		journal, _ := os.ReadFile(rehearsal.JournalIn(w.dir))
+		w.expect(string(journal), fmt.Sprint(o.Next.Expires))
+		w.at("before an order")
+		defer w.at("after an order")
+	}
+	w.calls += fmt.Sprintf("%s(urgent=%v,successor=%v) ", call, o.Urgent, o.Successor.Trigger > 0)
 	w.successor = o.Successor
 	return w.Exchange.Cancel(ctx, o)
 }
@@ -207,6 +215,12 @@ func (r *rig) before(step string, f func()) {
 func (r *rig) freeLate(lag time.Duration) {
 	r.kraken.Change(func(rules *krakentest.Rules) { rules.FreeLag = lag })
 	r.binance.With(func(s *binancetest.State) { s.FreeLag = lag })
+}
+
+// changesAs sets how the exchange treats a change of an order.
+func (r *rig) changesAs(behaviour string) {
+	r.kraken.Change(func(rules *krakentest.Rules) { rules.Amends = behaviour })
+	r.binance.With(func(s *binancetest.State) { s.Replaces = behaviour })
 }
 
 // passes expects a run to pass, to print these texts, and to leave nothing.
@@ -258,7 +272,8 @@ func (r *rig) run(ctx context.Context) (result string) {
 	err = rehearsal.Run(ctx, rehearsal.Options{
 		Exchange: watched{exchange, r},
 		Params: &core.Params{
-			Capital: val("100"), StopStepBps: r.stepBps, Costs: guard.Costs{FeeBpsBuy: 40, FeeBpsSell: 40},
+			ChangesStop: true,
+			Capital:     val("100"), StopStepBps: r.stepBps, Costs: guard.Costs{FeeBpsBuy: 40, FeeBpsSell: 40},
 		},
 		Units:   explain.UnitsOf("ETH/USD"),
 		Dir:     r.dir,

@@ -44,9 +44,12 @@ func (r *run) resume(ctx context.Context) error {
 		return ErrDeclined
 	}
 	// The earlier process may have misread the last status, so it is read again.
+	r.resumed = true
 	r.open()
-	// Until the order has expired it may be in flight, and "not found" would mean nothing.
-	time.Sleep(min(max(time.Until(time.UnixMilli(r.last().Expires)), 0), orderLife) + venue.MaxSkew)
+	// Until the order or its change has expired it may be in flight, and "not found" would mean
+	// nothing.
+	expires := time.UnixMilli(max(r.last().Expires, r.last().Next.Expires))
+	time.Sleep(min(max(time.Until(expires), 0), orderLife) + venue.MaxSkew)
 	return fmt.Errorf("this run only cleaned up, so the rehearsal has yet to pass\n%s", r.cleanUp(ctx))
 }
 

@@ -46,6 +46,12 @@ func (j *journal) open() {
 	o.Result = core.Ambiguous
 	j.Books.Open = &core.Intent{Action: o.Action, ID: o.ID, Booked: o.Booked}
 	j.Books.Open.Qty -= o.Booked.Qty
+	j.Books.Open.Stop.Next = o.Next
+	if o.Selling {
+		j.Books.Open.Stop.SellingMS = o.Expires
+	}
+	// The venue repeats a stop more carefully if a copy could sell the owner's coins.
+	j.Books.Covered.Surplus = venue.AddBalances(j.Before.Base, j.Before.Held)
 }
 
 // noteOutcome copies what the Executor has booked to the last order. It need not be durable, because
@@ -57,8 +63,12 @@ func (r *run) noteOutcome(out *core.Outcome) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	r.last().Booked = s.Open.Booked
-	r.last().Result = out.Result
+	o := r.last()
+	o.Booked = s.Open.Booked
+	o.Result = out.Result
+	o.Action = o.WithTerms(out.Changed)
+	o.Next = s.Open.Stop.Next
+	o.Selling = s.Open.Stop.SellingMS != 0
 	return uint64(len(r.Orders)), nil
 }
 
@@ -77,6 +87,7 @@ func (v observed) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 // Query implements venue.Venue.
 func (v observed) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 	o.Urgent = true
+	o.Inherited = v.run.resumed && o.Trigger > 0
 	return v.note(v.Venue.Query(ctx, o))
 }
 
@@ -84,12 +95,13 @@ func (v observed) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 // instead of from package core.
 func (v observed) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 	r := v.run
+	o.Inherited = r.resumed && o.Trigger > 0
 	o.Abandon = r.last().Abandon
 	o.Successor = r.last().Successor
 	o.Urgent = o.Successor.Trigger == 0
 	r.unguardedAt = cmp.Or(r.unguardedAt, time.Now())
 	status := v.Venue.Cancel(ctx, o)
-	if status.Result == core.Pending { // the stop was kept
+	if status.Result == core.Pending { // the stop was changed or kept
 		r.unguardedAt = time.Time{}
 	}
 	return v.note(status)

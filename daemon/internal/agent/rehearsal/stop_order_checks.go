@@ -14,13 +14,8 @@ import (
 )
 
 const (
-	// stopBps is how far below the bid the first stop is, and lastStopBps the one that should fill.
-	stopBps     = 300
-	lastStopBps = 1
-	// fillWait is how long the last stop may take to fill. fillPause is the longest pause between
-	// polls, enough for Kraken's rate counter to drain.
-	fillWait  = time.Minute
-	fillPause = 5 * time.Second
+	// stopBps is how far below the bid a new stop is.
+	stopBps = 300
 	// longGap is the time without a stop that gets a warning.
 	longGap = 5 * time.Second
 )
@@ -46,7 +41,10 @@ func (r *run) tryStops(ctx context.Context) error {
 		r.row(preflight.Unknown, "swap", "untested at the daemon's pace, because the account has other coins "+
 			"that an order could take; each order waited for checks that the daemon does not make")
 	}
-	return r.take(ctx, step{"fill stop", r.awaitFill})
+	if o := r.last(); o.Trigger == 0 || o.Booked.Qty == 0 {
+		return nil
+	}
+	return r.take(ctx, step{"stop's fill", r.checkFill})
 }
 
 // selling reports whether any of the coins have been sold.
@@ -128,32 +126,30 @@ func (r *run) confirm(ctx context.Context, open ...venue.OpenOrder) error {
 	return err
 }
 
-// cancelStop cancels the stop as the first half of a swap. A zero successor means that an exit
-// follows.
-func (r *run) cancelStop(ctx context.Context, successor core.Action) error {
-	r.last().Successor = successor
-	err := r.await(ctx, r.cancel, core.Cancelled, core.Partial, core.Filled)
-	if err != nil || !r.sharesCoins() {
+// cancelStop cancels the stop, so that a plain sell can follow.
+func (r *run) cancelStop(ctx context.Context) error {
+	r.last().Successor = core.Action{}
+	if err := r.await(ctx, r.cancel, core.Cancelled, core.Partial, core.Filled); err != nil {
 		return err
+	}
+	return r.confirmEnded(ctx)
+}
+
+// confirmEnded waits until no order is open, if the next one could otherwise sell the owner's
+// coins.
+func (r *run) confirmEnded(ctx context.Context) error {
+	if !r.sharesCoins() {
+		return nil
 	}
 	defer r.refreshBid(ctx) // the checks may wait for the rate limit
 	return r.confirm(ctx)
 }
 
-func (r *run) moveStop(ctx context.Context) (string, error) {
-	r.refreshBid(ctx)
-	next := r.stopAt(r.farBps() * 2 / 3)
-	if err := r.cancelStop(ctx, next); err != nil || r.selling() {
-		return "", cmp.Or[error](err, untestedError("the stop filled first"))
-	}
-	return r.protect(ctx, next)
-}
-
-// tryExit swaps the stop for a sell whose limit is above the market. The exchange must accept it like
-// any exit, but the coins remain for the last stop.
+// tryExit swaps the stop for a sell, as an agent does for a partial exit, or if a change fails. The
+// sell's limit is above the market, so the coins remain for the last stop.
 func (r *run) tryExit(ctx context.Context) (string, error) {
 	r.refreshBid(ctx)
-	if err := r.cancelStop(ctx, core.Action{}); err != nil || r.selling() {
+	if err := r.cancelStop(ctx); err != nil || r.selling() {
 		return "", cmp.Or[error](err, untestedError("the stop filled first"))
 	}
 	sell := r.sellAt(r.Bid)
@@ -162,7 +158,7 @@ func (r *run) tryExit(ctx context.Context) (string, error) {
 	return "a sell was accepted after the cancel; its limit was above the market, to keep the coins for a stop", err
 }
 
-// placeLastStop places a stop just below the bid. It runs right after tryExit, as the daemon
+// placeLastStop places the stop that becomes the sale. It runs right after tryExit, as the daemon
 // replaces its stop after an unfilled sell.
 func (r *run) placeLastStop(ctx context.Context) (string, error) {
 	if r.sharesCoins() {
@@ -171,34 +167,15 @@ func (r *run) placeLastStop(ctx context.Context) (string, error) {
 		}
 		r.refreshBid(ctx)
 	}
-	placed, err := r.protect(ctx, r.stopAt(lastStopBps))
-	if r.status.WouldTrigger {
-		return "", untestedError("it would have triggered at once")
-	}
-	return placed, err
+	return r.placeStop(ctx)
 }
 
-// awaitFill gives the market fillWait to reach the last stop.
-func (r *run) awaitFill(ctx context.Context) (string, error) {
+// checkFill returns an error if the stop has filled although the price was far from its trigger. An
+// agent's stop would then sell every position at once.
+func (r *run) checkFill(context.Context) (string, error) {
 	o := r.last()
-	if !o.Result.Final() {
-		r.row("", "waiting", "up to a minute for the stop to fill")
-	}
-	for begun := time.Now(); !o.Result.Final() && time.Since(begun) < fillWait; {
-		if err := sleep(ctx, min(firstPause+time.Since(begun), fillPause)); err != nil {
-			return "", err
-		}
-		if err := r.pollStop(ctx); err != nil {
-			return "", err
-		}
-	}
 	atTrigger, _ := o.Booked.Qty.Mul(o.Trigger, fixed.Ceil) // it is about what the buy has cost
-	switch {
-	case o.Trigger == 0 || o.Result == core.Rejected:
-		return "", untestedError("the price moved before the last stop was placed")
-	case o.Booked.Qty == 0:
-		return "", untestedError("the stop did not fill within a minute")
-	case below(o.Booked.Notional, limitBps) > atTrigger: // an agent's stop would sell every position at once
+	if below(o.Booked.Notional, limitBps) > atTrigger {
 		return "", fmt.Errorf("the stop sold %s, far above its trigger of %s", r.fill(), r.price(o.Trigger))
 	}
 	return r.fill(), nil

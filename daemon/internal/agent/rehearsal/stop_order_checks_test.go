@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	move = "cancel(urgent=false,successor=true) "
+	move = "change(urgent=false,successor=true) "
+	sale = "change(urgent=true,successor=false) "
 	exit = "cancel(urgent=true,successor=false) "
 )
 
@@ -20,18 +21,27 @@ func TestSwapsKeepTheDaemonsPaceUnlessTheOwnerHasCoins(t *testing.T) {
 	for _, dust := range []string{"0", "0.0003"} {
 		onBoth(t, dust, func(r *rig) {
 			r.own(val(dust))
-			r.passes("ok without a stop for at most 0s", "unknown fill stop untested")
-			for _, want := range []string{"buy stop ", move + "stop ", exit + "sell stop ", exit + "sell balances"} {
+			r.passes("ok without a stop for at most 0s")
+			for _, want := range []string{"buy stop ", move + "list ", exit + "sell stop ", sale + "balances"} {
 				r.expect(r.calls, want)
 			}
 			if strings.Contains(r.output, "warning") {
 				r.t.Errorf("want no warning, got:\n%s", r.output)
 			}
 		})
+		onBoth(t, dust+" without changes", func(r *rig) {
+			r.own(val(dust))
+			r.changesAs("none")
+			r.passes()
+			for _, want := range []string{move + "stop ", sale + "sell balances"} {
+				r.expect(r.calls, want)
+			}
+		})
 	}
 	onBoth(t, "1", func(r *rig) {
+		r.changesAs("none")
 		r.passes("unknown swap untested")
-		for _, want := range []string{"buy balances", move + "list", exit + "list"} {
+		for _, want := range []string{"buy balances", move + "list", exit + "list", sale + "list"} {
 			r.expect(r.calls, want)
 		}
 	})
@@ -45,11 +55,13 @@ func TestSwapsKeepTheDaemonsPaceUnlessTheOwnerHasCoins(t *testing.T) {
 func TestRejectionsAreRetriedWhileTransient(t *testing.T) {
 	onBoth(t, "coins are freed after 2 s", func(r *rig) {
 		r.own(0)
+		r.changesAs("none")
 		r.freeLate(2 * time.Second)
 		r.passes("warning rejected the stop", "warning rejected the sell", "without a stop for at most 2.5s")
 	})
 	onBoth(t, "after 55 s", func(r *rig) {
 		r.own(0)
+		r.changesAs("none")
 		r.freeLate(55 * time.Second)
 		r.expect(r.run(r.t.Context()), `failed at the step "move stop"`)
 		r.expectClean()
@@ -61,30 +73,19 @@ func TestStopMayFillAtAnyStep(t *testing.T) {
 		{"find stop", "1935", "unknown move stop untested"},
 		{"move stop", "1935", "unknown move stop untested"},
 		{"exit", "1955", "unknown exit untested"},
-		{"fill stop", "1999.8", "ok fill stop 0.00"},
-		{"sell", "1999.8", "the coins are already sold"},
+		{"exit", "1955", "ok stop's fill 0.00"},
+		{"sell", "1935", "unknown way to sell untested, because the stop filled first"},
 	} {
 		onBoth(t, c.step, func(r *rig) {
 			r.before(c.step, func() { r.quote(val(c.bid)) })
 			r.passes(c.want)
 		})
 	}
-	for exchange, want := range map[string]string{"kraken": "ok fill stop", "binance": "unknown fill stop"} {
-		on(t, exchange, "at once", func(r *rig) {
-			r.own(0)
-			r.before("before an order", func() {
-				if strings.HasSuffix(r.calls, "sell ") {
-					r.quote(val("1999"))
-				}
-			})
-			r.passes(want)
-		})
-	}
 	for filled, want := range map[string]string{"0.00001": "no coins are left", "0.001": "stays as dust"} {
 		on(t, "kraken", "partly", func(r *rig) {
-			r.before("fill stop", func() {
-				r.kraken.SetBook([]krakentest.Level{{Price: val("1999"), Qty: val(filled)}}, nil)
-				r.quote(val("1970"))
+			r.before("find new stop", func() {
+				r.kraken.SetBook([]krakentest.Level{{Price: val("1959"), Qty: val(filled)}}, nil)
+				r.quote(val("1930"))
 			})
 			r.expect(r.run(r.t.Context()), "passed")
 			r.expect(r.output, want)
@@ -104,31 +105,33 @@ func TestStopThatFillsFarAboveItsTriggerFails(t *testing.T) {
 }
 
 func TestHiddenFillOfTheStopSellsNoCoinsOfTheOwner(t *testing.T) {
-	for _, step := range []string{"fill stop", "sell"} {
+	for step, bid := range map[string]string{"exit": "1955", "sell": "1999"} {
 		on(t, "kraken", step, func(r *rig) {
 			r.set(change{step, "Orders", `"vol_exec":"[^"]*"`, `"vol_exec":"0"`})
-			r.before(step, func() { r.quote(val("1999")) })
+			r.before(step, func() { r.quote(val(bid)) })
 			r.expect(r.run(r.t.Context()), "failed at the step")
-			r.expectOrders(5)
+			r.books()
 		})
 	}
 }
 
 func TestCleanUpCancelsAStopThatWasMisreadAsCancelled(t *testing.T) {
-	onBoth(t, "in a move", func(r *rig) {
+	onBoth(t, "in a swap", func(r *rig) {
+		r.changesAs("none")
 		r.own(0)
 		r.set(map[string][]change{ // the open orders must lack the stop too, or its status is not believed
 			"kraken": {
-				{"move stop", "QueryOrders", `"status":"open"`, `"status":"canceled"`},
-				{"move stop", "OpenOrders", `(?s).+`, `{"error":[],"result":{"open":{}}}`},
+				{"exit", "QueryOrders", `"status":"open"`, `"status":"canceled"`},
+				{"exit", "OpenOrders", `(?s).+`, `{"error":[],"result":{"open":{}}}`},
 			},
 			"binance": {
-				{"move stop", "GET /api/v3/order", `"NEW"`, `"CANCELED"`},
-				{"move stop", "openOrders", `(?s).+`, `[]`},
+				{"exit", "GET /api/v3/order", `"NEW"`, `"CANCELED"`},
+				{"exit", "allOrders", `"NEW"`, `"CANCELED"`},
+				{"exit", "openOrders", `(?s).+`, `[]`},
 			},
 		}[r.name]...)
 		r.before("clean up", func() { r.set(change{}) })
-		r.expect(r.run(r.t.Context()), `failed at the step "move stop"`)
+		r.expect(r.run(r.t.Context()), `failed at the step "exit"`)
 		r.expectClean()
 	})
 }
@@ -170,8 +173,8 @@ func TestInferredStatusWarnsAndShowsItsDelay(t *testing.T) {
 		r.set(change{"exit", "/order", `"CANCELED"`, `"REMOVED"`})
 		r.passes("warning inferred", "warning without a stop for at most 13")
 	})
-	on(t, "binance", "an open stop", func(r *rig) {
-		r.set(change{"move stop", "GET /api/v3/order", `"NEW"`, `"CANCELED"`})
+	on(t, "kraken", "an open stop", func(r *rig) {
+		r.set(change{"exit", "QueryOrders", `"status":"open"`, `"status":"canceled"`})
 		r.passes("warning inferred", "reported as ended, but listed as open")
 	})
 }

@@ -77,7 +77,9 @@ type run struct {
 	status venue.OrderStatus
 	// unguardedAt is since when the coins may have had no stop, or zero.
 	unguardedAt time.Time
-	warned      map[string]bool
+	// resumed is set if an earlier process has submitted the journal's orders.
+	resumed bool
+	warned  map[string]bool
 }
 
 // step is one named stage of a rehearsal. do returns a description of its result.
@@ -242,18 +244,25 @@ func (r *run) buy(ctx context.Context) (string, error) {
 	return r.fill(), nil
 }
 
-// sellRest sells what no stop has sold.
-func (r *run) sellRest(ctx context.Context) (string, error) {
+// sellRest sells what the stop has not sold by itself.
+func (r *run) sellRest(ctx context.Context) (_ string, err error) {
 	r.refreshBid(ctx)
-	if r.last().Trigger > 0 && r.last().Result != core.Rejected && r.held() > 0 {
-		if err := r.cancelStop(ctx, core.Action{}); err != nil {
-			return "", err
-		}
+	switch {
+	case r.last().Trigger == 0 || r.held() == 0:
+	case r.selling(): // Binance changes no order that has filled in part.
+		err = r.cancelStop(ctx)
+	default:
+		err = r.sellByChange(ctx)
 	}
-	if r.held() == 0 {
+	switch {
+	case err != nil:
+		return "", err
+	case r.held() == 0 && r.last().Selling:
+		return r.fill(), nil
+	case r.held() == 0:
 		return "", untestedError("the coins are already sold")
 	}
-	err := r.submit(ctx, r.sellAt(r.Bid), core.Filled)
+	err = r.submit(ctx, r.sellAt(r.Bid), core.Filled)
 	if r.status.Result == core.Dust && r.selling() {
 		r.unsold = r.held()
 		return "", untestedError("a partial fill has left less than the market's minimum")
@@ -357,7 +366,10 @@ func describe(open []venue.OpenOrder) string {
 
 // history tests the order lookups that a daemon needs after it has lost a response or a record.
 func (r *run) history(ctx context.Context) (string, error) {
-	accepted := slices.DeleteFunc(slices.Clone(r.Orders), func(o order) bool { return o.Result == core.Rejected })
+	accepted := slices.DeleteFunc(slices.Clone(r.Orders), func(o order) bool {
+		// A change that fails halfway leaves the stop cancelled under another ID.
+		return o.Result == core.Rejected || o.Result == core.Cancelled && o.Next.Side != ""
+	})
 	sought := []order{accepted[0]} // each search takes 9 s of Kraken's rate limit
 	if i := slices.IndexFunc(accepted, func(o order) bool { return o.Result == core.Cancelled }); i >= 0 {
 		sought = append(sought, accepted[i])

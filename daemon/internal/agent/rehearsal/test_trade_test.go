@@ -54,7 +54,11 @@ func TestRehearsalLeavesNothing(t *testing.T) {
 		onBoth(t, c.name, func(r *rig) {
 			c.change(r)
 			r.expect(r.run(r.t.Context()), c.want)
-			r.expectOrders(c.orders)
+			orders := c.orders
+			if r.name == "kraken" && orders == 6 { // Only at Binance is each change a new order.
+				orders = 4
+			}
+			r.expectOrders(orders)
 			r.expectClean()
 			r.expectTrades(min(c.orders, 1))
 			if n := r.kraken.Exceeded(); n > 0 {
@@ -123,7 +127,7 @@ func TestChangedResponseNamesTheStepAndWhatIsLeftLong(t *testing.T) {
 			{"coins", "Balance", `"balance":"1\.`, `"balance":"2.`},
 			{"place stop", "Orders", `"type":"sell"`, `"type":"buy"`},
 			{"find stop", "OpenOrders", `stop-loss-limit`, `conditional`},
-			{"move stop", "Orders", `"type":"sell"`, `"type":"buy"`},
+			{"find new stop", "Orders", `"type":"sell"`, `"type":"buy"`},
 			{"exit", "AddOrder", all, `{"error":["EOrder:Funds are locked"]}`},
 			{"sell", "Orders", `"vol_exec":"[^"]*"`, `"vol_exec":"0"`},
 			{"history", "ClosedOrders", `cl_ord_id`, `client_id`},
@@ -136,7 +140,7 @@ func TestChangedResponseNamesTheStepAndWhatIsLeftLong(t *testing.T) {
 			{"place stop", "/order", all, `<html>`},
 			{"find stop", "openOrders", all, `[]`},
 			{"find stop", "openOrders", all, `<html>`},
-			{"move stop", "GET /api/v3/order", `"SELL"`, `"BUY"`},
+			{"find new stop", "GET /api/v3/order", `"SELL"`, `"BUY"`},
 			{"exit", "/order", `"CANCELED"`, `"NEW"`},
 			{"sell", "/order", `"SELL"`, `"BUY"`},
 			{"history", "allOrders", all, `[]`},
@@ -163,7 +167,7 @@ func TestChangedResponseNamesTheStepAndWhatIsLeftLong(t *testing.T) {
 
 func TestInterruptedOrKilledRehearsalIsCleanedUpLong(t *testing.T) {
 	tier.Long(t)
-	const points = 14 + 2*6 // steps and orders
+	const points = 13 + 2*6 // steps, and orders or changes
 	for n := 1; n <= points; n++ {
 		endAt := func(r *rig, end func()) {
 			seen := 0
@@ -244,6 +248,7 @@ func TestDeadStreamWarnsAndMissingCandlesFail(t *testing.T) {
 func TestCoinsBelowTheMinimumAreNotWorthAnotherRun(t *testing.T) {
 	for _, step := range []string{"buy", "sell"} {
 		on(t, "binance", step, func(r *rig) {
+			r.changesAs("none")
 			r.at = func(point string) {
 				if point == step {
 					r.binance.With(func(s *binancetest.State) { s.Depth = val("0.001") })

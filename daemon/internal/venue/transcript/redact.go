@@ -25,6 +25,8 @@ const (
 var (
 	// messages hold free text.
 	messages = strings.Fields("error msg reason expiryReason")
+	// containers hold only objects or lists.
+	containers = strings.Fields("result balances open closed fees data cancelResponse newOrderResponse")
 	// general lists the JSON members that are safe to keep, because they reveal no holdings.
 	general = strings.Fields(`result code open closed count balances permissions validUntil fees
 		accountType commissionRates maker taker buyer seller`)
@@ -36,7 +38,8 @@ var (
 		asset symbol id orderId orderListId clientOrderId origClientOrderId transactTime time
 		updateTime origQty executedQty cummulativeQuoteQty timeInForce side stopPrice fills qty quoteQty
 		commission commissionAsset selfTradePreventionMode standardCommission taxCommission
-		specialCommission discount discountAsset`)
+		specialCommission discount discountAsset
+		data cancelResult cancelResponse newOrderResult newOrderResponse`)
 )
 
 var (
@@ -46,7 +49,7 @@ var (
 	memberName = regexp.MustCompile(`^[a-z][A-Za-z_]{0,39}\d?$`)
 	krakenTxID = regexp.MustCompile(`^O\w{5,6}-\w{5}-\w{6}$`)
 	// plain matches a short name, a number, or a client order ID.
-	plain        = regexp.MustCompile(`^([\w.,/-]{0,20}|-?\d{1,20}\.\d{1,20}|(c-)?[0-9a-f-]{32,36})$`)
+	plain        = regexp.MustCompile(`^([\w.,/-]{0,20}|-?\d{1,20}\.\d{1,20}|([cr]-)?[0-9a-f-]{32,36})$`)
 	fromNumber   = regexp.MustCompile(`(?s)[^\s:]*\d.*`)
 	notStructure = regexp.MustCompile(`[^{}\[\]<>:,"]+`)
 	separator    = regexp.MustCompile(`%[0-9a-f]{2}|[^a-z0-9]`)
@@ -198,8 +201,7 @@ func (f *filter) value(name string, v any, ours bool, depth int) any {
 // holdsScalar reports whether a plain number or string may be kept under this name. It is false for
 // containers and messages.
 func holdsScalar(name string) bool {
-	return !slices.Contains([]string{"", "result", "balances", "open", "closed", "fees"}, name) &&
-		!slices.Contains(messages, name)
+	return name != "" && !slices.Contains(containers, name) && !slices.Contains(messages, name)
 }
 
 func (f *filter) object(key string, object map[string]any, ours bool, depth int) map[string]any {

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -38,7 +39,8 @@ func (p *player) begin(c transcript.Call) {
 }
 
 // terms are the parameters of an order that must be those that the exchange saw.
-var terms = strings.Fields("type side ordertype volume quantity price price2 stopPrice timeinforce timeInForce")
+var terms = strings.Fields(`type side ordertype volume quantity price price2 stopPrice timeinforce timeInForce
+	order_qty limit_price trigger_price`)
 
 func (p *player) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
@@ -91,7 +93,8 @@ func replay(t *testing.T, f transcript.File) (differences []string) {
 			}
 		}
 		expectStatus := func(got venue.OrderStatus) {
-			expect(got.Result == c.Status.Result && slices.Equal(got.Fills, c.Status.Fills), c.Status, got)
+			same := got.Result == c.Status.Result && slices.Equal(got.Fills, c.Status.Fills)
+			expect(same && reflect.DeepEqual(got.Changed, c.Status.Changed), c.Status, got)
 		}
 		expectList := func(_ any, err error) { expect((err == nil) == (c.Err == ""), c.Err, err) }
 		switch c.Method {
@@ -136,10 +139,24 @@ func TestNewTranscriptReplaysAndAChangedOneDoesNot(t *testing.T) {
 			stop.Urgent = true
 			results = append(results, r.Do(ctx, stop).Result, r.Query(ctx, stop).Result)
 			r.OpenOrders(ctx)
+			record.Step("sell a part")
+			results = append(results, r.Cancel(ctx, stop).Result, r.Do(ctx, r.order(core.Sell, "0.04", "1990")).Result)
+			record.Step("move stop")
+			stop = r.order(core.Sell, "0.05", "1800")
+			stop.Trigger = val("1900")
+			results = append(results, r.Do(ctx, stop).Result)
+			stop.Next = r.order(core.Sell, "0.05", "1850").Action
+			stop.Next.Trigger = val("1950")
+			results = append(results, r.Cancel(ctx, stop).Result)
 			record.Step("sell")
-			results = append(results, r.Cancel(ctx, stop).Result, r.Do(ctx, r.order(core.Sell, "0.09", "1990")).Result)
+			stop.Action = stop.Next
+			stop.Next = r.order(core.Sell, "0.05", "1990").Action
+			results = append(results, r.Cancel(ctx, stop).Result)
 			r.Account(ctx)
-			want := []core.Result{core.Filled, core.Pending, core.Pending, core.Cancelled, core.Filled}
+			want := []core.Result{
+				core.Filled, core.Pending, core.Pending, core.Cancelled, core.Filled,
+				core.Pending, core.Pending, core.Filled,
+			}
 			if !slices.Equal(results, want) {
 				t.Fatalf("want %v, got %v", want, results)
 			}
