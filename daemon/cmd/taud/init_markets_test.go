@@ -110,7 +110,7 @@ func TestFileOfInitGoesLiveByItsModeAlone(t *testing.T) {
 		"--mcp --markets BTC/USDT,ETH/USDT": "sent to binance, with real money.*fees of 0.1 %",
 		"--markets BTC/USDC":                "sent to binance, with real money.*fees of 0.1 %",
 
-		"--markets A/EUR,B/EUR,C/EUR,D/EUR,E/EUR,F/EUR,G/EUR": "sent to kraken.* a, b, c, d, e share one.* f, g share",
+		"--markets A/EUR,B/EUR,C/EUR,D/EUR,E/EUR,F/EUR,G/EUR": "sent to kraken",
 	} {
 		dir := t.TempDir()
 		runCLI(t, append([]string{"init", dir}, strings.Fields(flags)...)...)
@@ -118,6 +118,31 @@ func TestFileOfInitGoesLiveByItsModeAlone(t *testing.T) {
 		code, out, stderr := runCLI(t, "check", "--manifest-only", "-c", dir+"/agent.yaml")
 		if code != 0 || !regexp.MustCompile("(?s)"+want).MatchString(out) {
 			t.Errorf("%s: expected %q, found exit %d, %s%s", flags, want, code, out, stderr)
+		}
+	}
+}
+
+// ownKey matches the line with which a later market names its own Kraken key.
+var ownKey = regexp.MustCompile(`(?m)^    venue: .*name: kraken-.*\n`)
+
+func TestInitNamesAKrakenKeyForEachMarket(t *testing.T) {
+	dir := t.TempDir()
+	const folders = "store the keys in secrets/kraken, secrets/kraken-eth and secrets/kraken-coin-1inch\n"
+	_, out, _ := runCLI(t, "init", dir, "--markets", "BTC/USD,ETH/USD,1INCH/USD")
+	if !strings.Contains(out, folders) {
+		t.Errorf("want %q, got %s", folders, out)
+	}
+	live := strings.Replace(readText(t, dir+"/agent.yaml"), "mode: Paper", "mode: Live", 1)
+	for text, shared := range map[string]bool{live: false, ownKey.ReplaceAllString(live, ""): true} {
+		put(t, dir, "agent.yaml", text)
+		code, out, stderr := runCLI(t, "check", "--manifest-only", "-c", dir+"/agent.yaml")
+		if code != 0 || strings.Contains(out, "share one") != shared {
+			t.Errorf("want a valid file with a shared key: %t, got exit %d, %s%s", shared, code, out, stderr)
+		}
+	}
+	for _, markets := range []string{"BTC/USD", "BTC/USDT,ETH/USDT"} {
+		if _, out, _ := runCLI(t, "init", t.TempDir(), "--markets", markets); strings.Contains(out, "API keys") {
+			t.Errorf("%s: want no line about keys, got %s", markets, out)
 		}
 	}
 }
@@ -192,7 +217,8 @@ func TestFreqtradeClassGetsEachMarketAsItsPairLong(t *testing.T) {
 	wantConfigMap(t, dir, "ada-strategy", 3)
 }
 
-// The simulation can't import this package, so it keeps copies.
+// The simulation can't import this package, so it keeps copies. Its markets share a Kraken key,
+// which is the harder case.
 func TestInitWritesTheFilesOfTheTwinRuns(t *testing.T) {
 	for name, flags := range map[string]string{
 		"kraken-one":  "--markets ETH/USD",
@@ -207,7 +233,7 @@ func TestInitWritesTheFilesOfTheTwinRuns(t *testing.T) {
 			t.Fatal(stderr)
 		}
 		text := regexp.MustCompile(`(?m)^ *#.*\n| +#.*`).ReplaceAllString(readText(t, dir+"/agent.yaml"), "")
-		golden.Compare(t, "../../test/simulation/testdata/"+name+".yaml", text)
+		golden.Compare(t, "../../test/simulation/testdata/"+name+".yaml", ownKey.ReplaceAllString(text, ""))
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/config/samples/strategies"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/check"
 	"github.com/taudaemon/taudaemon/daemon/cmd/taud/internal/cli"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/internal/config"
 	"github.com/taudaemon/taudaemon/daemon/internal/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/internal/portfolio"
@@ -140,12 +141,31 @@ func printNextStep(out io.Writer, path, command string) error {
 	for _, line := range total.ExposureLines(check.UnitsOf(configs[0])) {
 		p.Linef("%s: %s", line[0], line[1])
 	}
+	if folders := krakenKeyFolders(file); len(folders) > 1 {
+		p.Linef("API keys: paper trading needs none; to go live, create a Kraken key for each market, "+
+			"and store the keys in %s", explain.List(folders))
+	}
 	where := ""
 	if dir := filepath.Dir(path); dir != "." {
 		where = ", in the folder " + suggest.Quote(dir)
 	}
 	p.Linef("next: taud %s%s", command, where)
 	return p.Err()
+}
+
+// krakenKeyFolders returns the folder from which each agent at Kraken reads its API key in mode
+// Live. It reads the manifest, because the configuration of a Paper agent has no key.
+func krakenKeyFolders(file *manifest.Portfolio) (folders []string) {
+	for _, agent := range file.Agents {
+		resource, err := agent.Unvalidated()
+		if err != nil {
+			return nil
+		}
+		if kraken := resource.Spec.Venue.Kraken; kraken != nil && kraken.SecretRef != nil {
+			folders = append(folders, filepath.Join("secrets", kraken.SecretRef.Name))
+		}
+	}
+	return folders
 }
 
 func printConverted(out io.Writer, file string, args []string) error {

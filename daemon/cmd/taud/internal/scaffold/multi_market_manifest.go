@@ -10,8 +10,6 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
-
-	"github.com/taudaemon/taudaemon/daemon/internal/venue/kraken"
 )
 
 // marketManifest replaces firstManifest under --markets, because that one plays recorded prices.
@@ -26,9 +24,12 @@ const (
 # To add a market, add an item like this one. Its capital and loss limits add to the portfolio's,
 # so lower the amounts below if the sums should stay the same. taud check shows the sums.
 #   - {<<: *agent, metadata: {name: ltc}, spec: {<<: *spec, market: LTC/%s}}
-# To change one risk setting of a later market, add a line like this to its spec. Without
+%s# To change one risk setting of a later market, add a line like this to its spec. Without
 # <<: *risk, the line would replace the whole risk block.
 #   risk: {<<: *risk, stopLossBps: 500}
+`
+	krakenComment = `# Markets that share a Kraken key sell one after another. So add this to the new item's spec:
+#   venue: {kraken: {secretRef: {name: kraken-ltc}}}
 `
 )
 
@@ -58,8 +59,9 @@ func checkMarkets(markets []string) error {
 
 // forMarkets turns the manifest of one agent into a List with an agent for each market, named after
 // its coin. Later items refer to the first, and repeat only the name, spec.market and its aliases,
-// the exchanges, and the Secret once a Kraken key has all the markets that it can serve. Without markets,
-// it returns the text. shares are comment lines that show how the amounts were divided.
+// the exchanges, and at Kraken the Secret. Markets that share a Kraken key must send their requests
+// in turn, so in a crash the last one would sell late. Without markets, forMarkets returns the
+// text. shares are comment lines that show how the amounts were divided.
 func forMarkets(text []byte, markets []string, shares string) ([]byte, error) {
 	if len(markets) == 0 {
 		return text, nil
@@ -91,14 +93,18 @@ func forMarkets(text []byte, markets []string, shares string) ([]byte, error) {
 		if exchanges := fieldAt(agent, "spec.oracle.exchanges"); exchanges != nil {
 			own[exchanges] = "" // Few markets are listed everywhere, so an edit of one list must change no other.
 		}
-		if key := 1 + len(items)/kraken.MarketsPerKey; secret != nil && key > 1 {
-			own[secret] = fmt.Sprintf("%s-%d", secret.Value, key)
+		if secret != nil {
+			own[secret] = secret.Value + "-" + agentNameFor(other)
 		}
 		items = append(items, variant(agent, "agent", own))
 	}
 	out := bytes.NewBufferString(strings.TrimPrefix(comment+"\n", "\n") + listHeader)
 	_, quote, _ := strings.Cut(markets[0], "/")
-	fmt.Fprintf(out, listComment, shares, quote)
+	aboutKeys := ""
+	if secret != nil {
+		aboutKeys = krakenComment
+	}
+	fmt.Fprintf(out, listComment, shares, quote, aboutKeys)
 	e := yaml.NewEncoder(out)
 	e.SetIndent(2)
 	e.CompactSeqIndent()
