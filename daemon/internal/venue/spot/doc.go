@@ -4,18 +4,20 @@
 //
 // Start reading at [Driver] and [Venue.Do]. The file of each function below states the whole rule:
 //
-//   - What the exchange must confirm before a stop is cancelled: [Venue.Cancel].
+//   - How the stop is changed, to move it or to sell: Venue.change.
+//   - When a new stop is sent again: Venue.repeatStop.
+//   - What the exchange must confirm before a stop is cancelled instead: [Venue.Cancel].
 //   - A response that is only partly understood: Venue.settle.
 //   - When the balances stand in for a late status: Venue.statusAfterCancel.
 //   - When a changed API key is used: [Venue.CheckKeys].
 //
 // # Guarantees
 //
-// An order is one request, and is sent once, under our client order ID. It is an
-// immediate-or-cancel limit order, or with a trigger a good-till-cancelled stop-limit sell. The
-// exchange rejects it after a deadline on its own clock, which in real time is no later than
-// Order.Expires. A quantity is only ever lowered, and a limit only ever tightened (see
-// market_rules.go).
+// A buy or a plain sell is an immediate-or-cancel limit order, and is sent once, under our client
+// order ID. A stop is a good-till-cancelled stop-limit sell, and its request may be repeated under
+// the same ID. The exchange rejects each request after a deadline on its own clock. For an order's
+// first request, that is in real time no later than Order.Expires. A quantity is only ever lowered,
+// and a limit only ever tightened (see market_rules.go).
 //
 // An order counts as rejected only if it was not sent, or if the exchange states that it did
 // nothing. An order that the exchange does not list counts as not found only venue.ListsLag after
@@ -47,11 +49,33 @@
 //     open orders and the history lack it too. A stop must be missing twice, venue.ListsLag apart,
 //     and the listed orders must explain the coins on hold. A buy's coins must not have arrived.
 //
+// # Changing the stop
+//
+// One order owns the coins from the buy to the sale. To move the stop or to sell, that order gets
+// new terms and keeps its client order ID (change_stop.go). A change needs the open order, so no
+// copy of the request can sell twice. A failed change leaves the stop as it is, so no test order or
+// status query precedes a change.
+//
+// An unclear change or new stop is repeated after 100 ms, for at most ten tries within 4 s. A quick
+// exchange gets 1.2 s to respond to each try. The error "duplicate" proves that the stop rests. A
+// stop that stays unconfirmed is repeated after later queries too (repeat_requests.go).
+//
+// If the account has other coins, a copy of a new stop could sell those. So fresh balances must
+// show before each copy that no earlier one has sold, and no sale begins until the copies have
+// expired. The stop's ID is also cancelled for three minutes after the stop has ended.
+//
+// Where a change replaces the order, a cancelled order under our ID may be a predecessor. It does
+// not count as the end of the stop.
+//
 // # Swapping the stop
 //
-// Cancelling the stop in order to move it or to sell is a swap. The position has no stop for one
-// round trip on Binance, and for two on Kraken, where the stop's final status needs a request. So
-// the exchange must first validate the next order:
+// Cancelling the stop in order to move it or to sell is a swap. It is the fallback if the exchange
+// rejects a change, and if changes have been unclear for two minutes. An exit does not wait that
+// long once the price has passed the stop's limit. A partial exit is always a swap, and so is the
+// replacement of an edited stop.
+//
+// In a swap, the position has no stop for one round trip on Binance, and for two on Kraken, where
+// the stop's final status needs a request. So the exchange must first validate the next order:
 //
 //   - To move the stop, the market must be fully open, and the new stop must pass. "Insufficient
 //     funds" passes, because the old stop holds the coins. Otherwise the old stop stays, and the
@@ -59,8 +83,8 @@
 //   - For an exit, a sell at the stop's limit must pass. A rejection for a minimum or the price
 //     band passes too.
 //   - If the stop's whole quantity is below the current minimums, a sell at the market price must
-//     pass. After "insufficient funds", a second reading of the minimums must allow it. Otherwise the
-//     stop stays, and the daemon reports PositionTooSmall.
+//     pass. After "insufficient funds", a second reading of the minimums must allow it. Otherwise
+//     the stop stays, and the daemon reports PositionTooSmall.
 //   - The stop stays if a partial exit, or the stop for the rest, is below the current minimums.
 //
 // A cancelled stop that is still listed as open has an unknown status for venue.ListsLag, and is
@@ -69,8 +93,13 @@
 //
 // # Limitations
 //
-// Exchanges require client order IDs to be unique among open orders only. Only the ledger keeps a
-// closed order's ID from being executed again. An exchange cannot burn.
+// Exchanges require client order IDs to be unique among open orders only. So a repeated stop can
+// sell the owner's coins if the price reaches its trigger within seconds, and the balances lag or
+// the first request arrives late. For any other order, only the ledger keeps a closed order's ID
+// from being executed again. An exchange cannot burn.
+//
+// A change overwrites an edit of the stop that no query has seen yet. If a sale misses and the
+// daemon then dies, the sale rests as a limit order, which does not sell in a further fall.
 //
 // If the exchange takes longer than venue.FreeLag to free a cancelled stop's coins, they can count
 // as taken, and are then sold once they are free.

@@ -1,8 +1,6 @@
 package spot_test
 
 import (
-	"context"
-	"errors"
 	"testing"
 	"time"
 
@@ -20,13 +18,7 @@ func (x *exchange) restLate(before core.Account) venue.Order {
 	x.show(spot.Open, "0")
 	stop := x.rest()
 	x.ignoresCancel = true
-	x.removal = &spot.OrderReport{State: spot.Removed, Balances: func(context.Context) (core.Account, error) {
-		x.calls = append(x.calls, "Balances")
-		if x.account.Err != "" {
-			return core.Account{}, errors.New(x.account.Err)
-		}
-		return x.account, nil
-	}}
+	x.removal = &spot.OrderReport{State: spot.Removed}
 	x.account = before
 	x.venue.Account(x.t.Context())
 	return stop
