@@ -23,7 +23,7 @@ type Order struct {
 // Books is the venue's own account of the agent's trading. It is read from the fake, never through
 // the code under test.
 type Books struct {
-	// Orders are in the order of their arrival.
+	// Orders are in the order of their arrival. An order and those that it has replaced in a change count as one.
 	Orders []Order
 	// Base is the base balance, less what the account held before the agent started. Quote is the
 	// quote balance.

@@ -32,8 +32,9 @@ var losses = []struct {
 	{"stop moves", "", func(v *Venue) { v.raiseStop(10_300, 10_600, 10_900); v.Move(10_700) }, 0, true},
 	{"a stop that has filled", "", func(v *Venue) { v.raiseStop(10_300); v.Move(9950) }, 0, false},
 	{"a sale", "", (*Venue).sellAll, 0, false},
+	{"a sale that rests", "", (*Venue).crashWhileSaleRests, 0, false},
 	{"a sale without a stop", noExchangeStop, (*Venue).sellAll, 0, false},
-	{"a sale in parts", "", func(v *Venue) { v.OnNextOrder(core.Sell, v.Inject[PartialFill]); v.sellAll() }, 0, false},
+	{"a sale in parts", "", (*Venue).sellInParts, 0, false},
 	{"a part of a sale", noExchangeStop, func(v *Venue) { v.trySell(v.Inject[PartialFill]) }, 1, false},
 	{"an unfilled sell", noExchangeStop, func(v *Venue) {
 		v.trySell(func(core.Action) { v.Move(9000) })
@@ -41,10 +42,10 @@ var losses = []struct {
 	}, 1, false},
 }
 
-// runLost runs the cases of a ledger that lacks its last sells.
-func runLost(t *testing.T, open func(*testing.T) *Venue) {
-	// start returns an agent with a position, and a copy of its ledger.
-	start := func(t *testing.T, spec string) (*Venue, string) {
+// RunLostRecords runs the cases of a ledger that lacks its last sells. They are a part of Run. An exchange
+// repeats them for each way in which it may treat a change.
+func RunLostRecords(t *testing.T, open func(*testing.T) *Venue) {
+	begin := func(t *testing.T, spec string) *Venue {
 		t.Parallel()
 		v := open(t)
 		v.Spec += stopSpec + spec
@@ -53,12 +54,32 @@ func runLost(t *testing.T, open func(*testing.T) *Venue) {
 		if _, lists := v.Loop.Executor.Venue.(venue.OrderLister); !lists {
 			t.Skip("the venue has no list of orders")
 		}
+		return v
+	}
+	// start returns an agent with a position, and a copy of its ledger.
+	start := func(t *testing.T, spec string) (*Venue, string) {
+		v := begin(t, spec)
 		v.Tick(2)
 		return v, v.copyLedger()
 	}
 	for _, c := range losses {
 		t.Run(c.name, func(t *testing.T) {
 			v, archived := start(t, c.spec)
+			c.lost(v)
+			orders := len(v.Books().Orders)
+			// The ledger's own stop has new terms. The owner may have set them, so the stop is swapped.
+			if v.Books().Stops == 1 && orders == 2 {
+				orders++
+			}
+			v.restore(archived)
+			v.checkRecovered(orders+c.sells, c.holds)
+		})
+		if c.spec == noExchangeStop {
+			continue
+		}
+		t.Run("the first stop and "+c.name, func(t *testing.T) {
+			v := begin(t, c.spec)
+			archived := v.copyLedgerAfterBuy()
 			c.lost(v)
 			orders := len(v.Books().Orders)
 			v.restore(archived)
@@ -72,18 +93,21 @@ func runLost(t *testing.T, open func(*testing.T) *Venue) {
 		v.Wait()
 		v.Start()
 		v.sellAll()
+		orders := len(v.Books().Orders)
 		v.restore(archived)
-		v.checkRecovered(3, false)
+		v.checkRecovered(orders, false)
 	})
 	t.Run("crashes while booking", func(t *testing.T) {
-		v, archived := start(t, "")
+		v := begin(t, "")
+		archived := v.copyLedgerAfterBuy()
 		v.raiseStop(10_300, 10_600)
+		orders := len(v.Books().Orders)
 		v.restore(archived)
 		v.crashAfterAdoption()
 		v.PodUID = "another"
 		v.Wait()
 		v.Start()
-		v.checkRecovered(4, true)
+		v.checkRecovered(orders, true)
 	})
 	t.Run("the ledger's stop still rests", func(t *testing.T) {
 		v, archived := start(t, "")
@@ -151,17 +175,28 @@ func runLost(t *testing.T, open func(*testing.T) *Venue) {
 	t.Run("an old copy adopts the moved stop and pauses", func(t *testing.T) {
 		v, old := start(t, "")
 		v.raiseStop(10_300)
-		stop := v.State().Open.ID
+		trigger := v.State().Open.Trigger
 		v.Stop()
 		v.Wait()
 		v.Dir = old
 		v.Start()
 		v.Until("the pause", patience, func() bool { return v.State().Latch.Paused })
-		if !v.Protected() || v.State().Open.ID != stop {
-			t.Fatalf("want the stop %s, got %+v", stop, v.State().Open)
+		v.Idle(15 * time.Second)
+		if b := v.Books(); !v.Protected() || b.Stops != 1 || v.State().Open.Trigger < trigger-fixed.One/100 {
+			t.Fatalf("want one stop at %s, got %+v and %+v", trigger, v.State().Open, b)
 		}
 		v.Move(9000)
 		v.Until("the sale in a gap", patience, v.Flat)
+	})
+	t.Run("an old copy completes the sale that rests and pauses", func(t *testing.T) {
+		v, old := start(t, "")
+		v.crashWhileSaleRests()
+		v.Wait()
+		v.Dir = old
+		v.Start()
+		v.Until("the pause", patience, func() bool { return v.State().Latch.Paused })
+		v.Until("the sale", patience, v.Flat)
+		v.Books().Check(v.Agent)
 	})
 	t.Run("another agent's sell of the same quantity pauses", func(t *testing.T) {
 		v, archived := start(t, noExchangeStop)
@@ -201,6 +236,18 @@ func (v *Venue) copyLedger() string {
 	return dir
 }
 
+// copyLedgerAfterBuy runs the first ticks, and returns a copy of the ledger that has the buy, but no stop.
+func (v *Venue) copyLedgerAfterBuy() (dir string) {
+	v.Disk.AfterCommit = func() {
+		if dir == "" && len(v.Outcomes()) > 0 {
+			dir = v.copyLedger()
+		}
+	}
+	v.Tick(2)
+	v.Disk = agenttest.Disk{}
+	return dir
+}
+
 // restore crashes the process, and starts the next one as if it had fetched dir from the archive.
 func (v *Venue) restore(dir string) {
 	v.Crash()
@@ -225,6 +272,39 @@ func (v *Venue) sellAll() {
 	v.Lease.Command.Flatten = false
 }
 
+// flattenWith runs a tick that flattens, and calls fault once the change or the cancel of the stop is recorded.
+// Each later record calls then.
+func (v *Venue) flattenWith(fault, then func()) {
+	v.Lease.Command.Flatten = true
+	defer func() { v.Lease.Command.Flatten = false }()
+	first := len(v.Steps())
+	v.Disk.AfterCommit = func() {
+		if ticks := v.Ticks(); ticks[len(ticks)-1].Cancel != "" || len(v.Steps()) > first {
+			v.Disk = agenttest.Disk{BeforeCommit: then}
+			fault()
+		}
+	}
+	v.Tick(1)
+}
+
+// sellInParts flattens while the book is too thin for the first try.
+func (v *Venue) sellInParts() {
+	stop := v.State().Stop().Action
+	stop.Reference = v.State().Position.Entry
+	v.flattenWith(func() { v.Inject[PartialFill](stop) }, nil)
+	v.sellAll()
+}
+
+// crashWhileSaleRests changes the stop into a sale that misses, and crashes before its outcome is recorded. The
+// price is then between the stop's trigger and the sale's limit.
+func (v *Venue) crashWhileSaleRests() {
+	v.untilCrash(func() { v.flattenWith(func() { v.Move(9750) }, crashAt(1)) })
+	if v.Books().Stops == 0 {
+		v.T.Skip("the exchange has not changed the stop")
+	}
+	v.checkExecuted(0, 1)
+}
+
 // trySell sends one sell, which fault keeps from selling the whole position.
 func (v *Venue) trySell(fault func(core.Action)) {
 	v.OnNextOrder(core.Sell, fault)
@@ -243,6 +323,11 @@ func (v *Venue) crashAfterAdoption() {
 			panic(crash{})
 		}
 	}
+	v.untilCrash(func() { v.Until("an adoption", patience, func() bool { return false }) })
+}
+
+// untilCrash calls run, which must end in a crash of the process.
+func (v *Venue) untilCrash(run func()) {
 	defer func() {
 		switch p := recover(); p {
 		case nil: // the test has failed
@@ -253,7 +338,8 @@ func (v *Venue) crashAfterAdoption() {
 			panic(p)
 		}
 	}()
-	v.Until("an adoption", patience, func() bool { return false })
+	run()
+	v.T.Fatalf("want a crash, got %+v", v.Outcomes())
 }
 
 // checkRecovered requires that the agent books what it lacks without an anomaly, and that the venue

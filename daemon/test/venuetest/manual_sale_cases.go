@@ -77,7 +77,7 @@ var handCases = []struct {
 	{steps: "cancel 601s 0.1 1m guarded", own: "1", ownLeft: "0.9", position: "0.1"},
 
 	// A cancel that is confirmed in error traps no position.
-	{steps: "ignore-cancel flatten 20s", position: "0"},
+	{steps: "no-changes ignore-cancel flatten 20s", position: "0"},
 
 	// flatten --keep-coins ends the position, and no later fall sells the owner's coins.
 	{steps: "keep fall 30s", ownLeft: "0.1", position: "0", ownSale: true},
@@ -144,9 +144,9 @@ var handCases = []struct {
 	{steps: "crash raise-quantity fall start 1m", own: "1", ownLeft: "0.9", position: "0"},
 	{steps: "raise-trigger 20s replaced tick crash dip sold start 1m", position: "0"},
 
-	// A raised trigger is kept, even if only the stop's cancel shows it.
+	// A raised trigger is kept, even if only the stop's cancel shows it. A change would overwrite it unseen.
 	{steps: "quick-tick raise-trigger hold-half 15s raised", position: "0.05"},
-	{steps: "quick-tick raise-trigger climb quick-tick 15s raised", position: "0.1"},
+	{steps: "no-changes quick-tick raise-trigger climb quick-tick 15s raised", position: "0.1"},
 	{steps: "raise-trigger cancel 20s raised", position: "0.1"},
 	{steps: "quick-tick lower-trigger hold-half 15s fall 1s sold 15s", position: "0"},
 }
@@ -165,6 +165,7 @@ var handSteps = map[string]func(*Venue){
 	"fall":       func(v *Venue) { v.Move(9600) },
 	"lag":        func(v *Venue) { v.Inject[LaggingLists](core.Action{}) },
 	"no-history": func(v *Venue) { v.Inject[NoHistory](core.Action{}) },
+	"no-changes": (*Venue).rejectChanges,
 	"heal":       func(v *Venue) { v.Heal() },
 	"tick":       func(v *Venue) { v.Tick(1) },
 	"crash":      func(v *Venue) { v.Crash() },

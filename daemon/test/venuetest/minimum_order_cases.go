@@ -31,6 +31,8 @@ var minimumCases = []struct {
 	// A minimum that the exchange does not enforce holds up no exit.
 	{steps: "overstate-minimum tick flatten 5s"},
 	{steps: "overstate-minimum tick gap 30s"},
+	{steps: "no-changes overstate-minimum tick flatten 5s"},
+	{steps: "no-changes overstate-minimum tick gap 30s"},
 }
 
 var minimumSteps = map[string]func(*Venue){

@@ -30,7 +30,7 @@ const (
 	SellsRefused Fault = "sells refused"
 	// OverstatedMinimum: the market's description has a minimum of 9 coins, which no order is held to.
 	OverstatedMinimum Fault = "overstated minimum"
-	// StopsRejected: the exchange rejects stops, also in a validation, although its market is open.
+	// StopsRejected: the exchange rejects stops, also in a validation or a move, although its market is open.
 	StopsRejected Fault = "stops rejected"
 	// LaggingLists: a new order is not listed for 8 s. This lasts beyond Heal.
 	LaggingLists Fault = "lagging lists"
@@ -38,6 +38,8 @@ const (
 	NoHistory Fault = "no history"
 	// LateCoins: a cancelled stop's coins stay locked for FreeLag.
 	LateCoins Fault = "late coins"
+	// NoChanges: every change of a stop is rejected, so the agent must swap it. This lasts beyond Heal.
+	NoChanges Fault = "no changes"
 )
 
 // FreeLag is the delay of LateCoins.
@@ -46,7 +48,6 @@ const FreeLag = 4 * time.Second
 // spotCases get an agent with a trailing stop that has not started.
 var spotCases = map[string]func(*Venue){
 	"a fill without a fee is estimated":                   (*Venue).estimateFee,
-	"a stop that outlasts its cancel":                     (*Venue).cancelAgain,
 	"a low limit is raised to the minimum value":          (*Venue).raiseLimit,
 	"a sell that seems too small is submitted":            (*Venue).submitSmallSell,
 	"an unlisted stop is looked up twice":                 (*Venue).missStop,
@@ -54,13 +55,22 @@ var spotCases = map[string]func(*Venue){
 	"a stop whose coins are on hold is still ours":        (*Venue).holdStop,
 	"a hidden stop that has filled is booked":             (*Venue).fillHiddenStop,
 	"a hidden stop that has filled is not repeated":       (*Venue).fillHiddenStopBesideOwnCoins,
-	"a refused exit leaves the stop in place":             (*Venue).refuseExit,
 	"an unlisted buy is not repeated if its coins arrive": (*Venue).hideBuy,
-	"a stop stays if its successor is rejected":           (*Venue).keepStop,
+	"one order owns the coins from the buy to the sale":   (*Venue).moveAndSellByChanges,
+	"a stop stays if its new terms are rejected":          (*Venue).keepStop,
 	"a stop that was kept is moved between ticks":         (*Venue).moveLater,
-	"a new stop waits for its coins":                      (*Venue).moveWithLateCoins,
-	"an exit waits for its coins":                         (*Venue).exitWithLateCoins,
 	"an unknown status holds up no exit":                  (*Venue).tradeWithUnknownStatus,
+}
+
+// swapCases are like spotCases, at an exchange that rejects every change.
+var swapCases = map[string]func(*Venue){
+	"a stop that outlasts its cancel":             (*Venue).cancelAgain,
+	"a refused exit leaves the stop in place":     (*Venue).refuseExit,
+	"a stop stays if its successor is rejected":   (*Venue).keepStop,
+	"a stop that was kept is moved between ticks": (*Venue).moveLater,
+	"a new stop waits for its coins":              (*Venue).moveWithLateCoins,
+	"an exit waits for its coins":                 (*Venue).exitWithLateCoins,
+	"an unknown status holds up no exit":          (*Venue).tradeWithUnknownStatus,
 }
 
 // RunSpot runs the cases that a driver of package spot must pass besides those of Run. The price must
@@ -68,7 +78,12 @@ var spotCases = map[string]func(*Venue){
 func RunSpot(t *testing.T, open func(*testing.T) *Venue) {
 	t.Run("manual", func(t *testing.T) { runManualSales(t, open) })
 	t.Run("minimum order", func(t *testing.T) { runMinimums(t, open) })
-	for name, run := range spotCases {
+	t.Run("swap", func(t *testing.T) { runSpotCases(t, WithoutChanges(open), swapCases) })
+	runSpotCases(t, open, spotCases)
+}
+
+func runSpotCases(t *testing.T, open func(*testing.T) *Venue, cases map[string]func(*Venue)) {
+	for name, run := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			v := open(t)
@@ -76,6 +91,22 @@ func RunSpot(t *testing.T, open func(*testing.T) *Venue) {
 			v.Strategy = buysOnce{}
 			run(v)
 		})
+	}
+}
+
+// WithoutChanges returns open for an exchange that rejects every change of a stop.
+func WithoutChanges(open func(*testing.T) *Venue) func(*testing.T) *Venue {
+	return func(t *testing.T) *Venue {
+		v := open(t)
+		v.rejectChanges()
+		return v
+	}
+}
+
+// rejectChanges makes the agent swap its stop. A venue without the fault NoChanges always does.
+func (v *Venue) rejectChanges() {
+	if reject := v.Inject[NoChanges]; reject != nil {
+		reject(core.Action{})
 	}
 }
 
@@ -267,6 +298,19 @@ func (v *Venue) checkStop(first core.Intent) {
 	if b.Stops != 1 || len(b.Orders) != 2 {
 		v.T.Fatalf("want a buy and a resting stop, got %+v", b)
 	}
+}
+
+// A change needs no free coins, so it does not matter that the exchange would free them late.
+func (v *Venue) moveAndSellByChanges() {
+	v.Inject[LateCoins](core.Action{})
+	first := v.protect()
+	v.raiseStop(10_300, 10_600)
+	v.checkStop(first)
+	v.flattenWithoutAnomaly(0)
+	if b := v.Books(); len(b.Orders) != 2 {
+		v.T.Errorf("want only the buy and its stop, got %+v", b)
+	}
+	v.Books().Check(v.Agent)
 }
 
 func (v *Venue) keepStop() {

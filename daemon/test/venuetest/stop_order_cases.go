@@ -53,7 +53,7 @@ func runStops(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]s
 	t.Run("filled while no daemon runs", func(t *testing.T) { start(t).fillWhileDown() })
 	t.Run("wick while no daemon runs", func(t *testing.T) { start(t).wickWhileDown() })
 	t.Run("gap through the limit", func(t *testing.T) { start(t).gapThroughLimit() })
-	t.Run("lost records", func(t *testing.T) { runLost(t, open) })
+	t.Run("lost records", func(t *testing.T) { RunLostRecords(t, open) })
 	t.Run("lost reply", func(t *testing.T) { start(t).loseStopReply() })
 	for fault, run := range map[Fault]func(*Venue, func(*Venue)){
 		MarketClosed:         (*Venue).exitWhileClosed,
@@ -65,6 +65,9 @@ func runStops(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]s
 					t.Skip(why)
 				}
 				v := start(t)
+				if fault == ThrottledAfterCancel {
+					v.rejectChanges()
+				}
 				v.trail()
 				v.Inject[fault](core.Action{})
 				run(v, end.cause)
@@ -215,7 +218,7 @@ func (v *Venue) wickWhileDown() {
 	v.Books().Check(v.Agent)
 }
 
-// gapThroughLimit: the daemon cancels a stop that has triggered and not filled, and sells.
+// gapThroughLimit: the daemon sells what a stop that has triggered has not.
 func (v *Venue) gapThroughLimit() {
 	v.Until("a working stop", 1, v.Protected)
 	v.Move(9000)

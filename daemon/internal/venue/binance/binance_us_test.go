@@ -89,9 +89,14 @@ func TestUSDaemonSellsWhenTheBidFallsWithoutATrade(t *testing.T) {
 				return []guard.Quote{{Source: "feed", Price: val(market), Published: ms, Received: ms}}
 			}
 			v.Idle(20 * time.Second)
-			if b := v.Books(); b.Base != 0 || b.Stops != 0 || b.Orders[1].Executed != 0 {
+			if b := v.Books(); b.Base != 0 || b.Stops != 0 {
 				t.Errorf("want the stop replaced by a sell within 20 s, got %+v after %+v", b, v.Outcomes())
 			}
+			m.With(func(s *state) {
+				if stop := s.Orders[1]; stop.Executed != 0 {
+					t.Errorf("want a stop that has not triggered, got %+v", stop)
+				}
+			})
 		})
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/venue/binance"
 	"github.com/taudaemon/taudaemon/daemon/test/agenttest"
 	"github.com/taudaemon/taudaemon/daemon/test/configtest"
+	"github.com/taudaemon/taudaemon/daemon/test/fake/binancetest"
 	"github.com/taudaemon/taudaemon/daemon/test/venuetest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -32,7 +33,11 @@ func (m *market) books() (b venuetest.Books) {
 	m.With(func(s *state) {
 		b.Base = s.Balances["ETH"] - val("1")
 		b.Quote = s.Balances["USDT"]
-		for _, o := range s.Orders {
+		for i, o := range s.Orders {
+			replaced := o.ClientID == "r-"+o.PlacedAs || s.Replaces == "keepid" && o.Status == "CANCELED"
+			if replaced && o.Executed == 0 && i+1 < len(s.Orders) && s.Orders[i+1].PlacedAs == o.PlacedAs {
+				continue
+			}
 			b.Orders = append(b.Orders, venuetest.Order{
 				ID:       o.PlacedAs,
 				Side:     core.Side(strings.ToLower(o.Side)),
@@ -136,6 +141,7 @@ func (m *market) agent() *venuetest.Venue {
 			}),
 			venuetest.LaggingLists: set(func(s *state) { s.Lag = 8 * time.Second }),
 			venuetest.NoHistory:    edit(venuetest.Edit{Request: "allOrders", Status: 503}),
+			venuetest.NoChanges:    set(noChanges),
 			venuetest.LateCoins: set(func(s *state) {
 				s.FreeLag = venuetest.FreeLag
 			}),
@@ -234,6 +240,25 @@ func TestConformance(t *testing.T) {
 func TestConformanceLong(t *testing.T) {
 	tier.Long(t)
 	TestConformance(t)
+}
+
+func TestInterruptedSwapsLong(t *testing.T) {
+	tier.Long(t)
+	open := func(t *testing.T) *venuetest.Venue { return newMarket(t).agent() }
+	venuetest.RunPart(t, venuetest.WithoutChanges(open), impossible, true)
+}
+
+func TestLostRecordsHoweverAStopIsReplacedLong(t *testing.T) {
+	tier.Long(t)
+	for _, how := range binancetest.ReplaceBehaviours[1:] { // TestConformance has the first.
+		t.Run(how, func(t *testing.T) {
+			venuetest.RunLostRecords(t, func(t *testing.T) *venuetest.Venue {
+				m := newMarket(t)
+				m.With(func(s *state) { s.Replaces = how })
+				return m.agent()
+			})
+		})
+	}
 }
 
 func TestSpotConformance(t *testing.T) {

@@ -102,6 +102,7 @@ const (
 	resting   = "stop 1940.48 to 1901.68 NEW"
 	cancelled = "stop 1940.48 to 1901.68 CANCELED"
 	triggered = "stop 1940.48 to 1901.68 FILLED for 193.95"
+	sold      = "sell FILLED for 199.95"
 )
 
 func TestFallThroughTheTriggerSellsAsWithoutADaemon(t *testing.T) {
@@ -143,6 +144,7 @@ func TestOverloadBeforeASwapLeavesTheStopToSell(t *testing.T) {
 		} {
 			t.Run(cause+"/"+name, func(t *testing.T) {
 				p := newPosition(t, "")
+				p.m.With(noChanges)
 				p.refuse(refused)
 				p.propose(proposal)
 				p.slide()
@@ -153,15 +155,55 @@ func TestOverloadBeforeASwapLeavesTheStopToSell(t *testing.T) {
 	}
 }
 
+func TestOverloadAtAChangeLeavesOneOrderToSell(t *testing.T) {
+	flat := core.Proposal{Want: core.Flat}
+	move := core.Proposal{Want: core.Keep, Stop: val("1980")}
+	others := overload{Validations: true, Cancels: true, Queries: true}
+	const moved = "stop 1980 to 1901.68 FILLED for 197.95"
+	for name, c := range map[string]struct {
+		proposal core.Proposal
+		refused  overload
+		want     []string
+	}{
+		"flat, no orders":   {flat, overload{Orders: true}, []string{triggered}},
+		"flat, only orders": {flat, others, []string{cancelled, sold}},
+		"move, no orders":   {move, overload{Orders: true}, []string{triggered}},
+		"move, only orders": {move, others, []string{cancelled, moved}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newPosition(t, "")
+			p.refuse(c.refused)
+			p.propose(c.proposal)
+			p.slide()
+			p.settle()
+			p.expectOrders(c.want...)
+		})
+	}
+}
+
+func TestSaleByAChangeThatFailsIsRepeatedAtOnce(t *testing.T) {
+	for name, executed := range map[string]bool{"refused": false, "its response is lost": true} {
+		t.Run(name, func(t *testing.T) {
+			p := newPosition(t, "")
+			p.m.fail(fault{Request: changeOrder, Status: 502, Executed: executed})
+			p.propose(core.Proposal{Want: core.Flat})
+			p.expectOrders(cancelled, sold)
+			p.settle()
+		})
+	}
+}
+
 // The sell must be proven absent first: its life of 5 s, and 10 s for the exchange's lists.
 func TestSellThatFailsAfterItsValidationIsRepeatedWithin17Seconds(t *testing.T) {
 	p := newPosition(t, "")
+	p.m.With(noChanges)
 	p.m.fail(fault{Request: newOrder, Status: 503, Body: apiError(-1008, "Server is currently overloaded.")})
 	p.propose(core.Proposal{Want: core.Flat})
 	p.Idle(14 * time.Second)
 	p.expectOrders(cancelled)
 	p.Idle(3 * time.Second)
-	p.expectOrders(cancelled, "sell FILLED for 199.95")
+	p.expectOrders(cancelled, sold)
 	p.settle()
 }
 
@@ -178,7 +220,15 @@ func TestStopThatIsCancelledManuallyIsReplacedWithin10Seconds(t *testing.T) {
 func TestRestartInAGapSellsAtOnce(t *testing.T) {
 	for name, before := range map[string]func(*position){
 		"working stop": func(*position) {},
+		"recorded change": func(p *position) {
+			p.refuse(overload{Orders: true, Queries: true})
+			p.propose(core.Proposal{Want: core.Flat})
+			if stop := p.State().Stop(); stop == nil || stop.Stop.Next.Side == "" {
+				p.T.Fatalf("want a recorded change, got %+v", stop)
+			}
+		},
 		"recorded cancel": func(p *position) {
+			p.m.With(noChanges)
 			p.refuse(overload{Queries: true})
 			p.propose(core.Proposal{Want: core.Flat})
 			if got := p.State().Stop().Stop.State; got != core.StopPendingCancel {
@@ -208,6 +258,7 @@ func TestSuccessorIsTheNextRequestAfterTheCancel(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPosition(t, "")
+			p.m.With(noChanges)
 			cause(p)
 			p.Idle(3 * time.Second)
 			log := p.m.log()

@@ -26,6 +26,7 @@ const (
 	testKey     = "KEYkeyKEYkeyKEYkeyKEYkey"
 	testSecret  = "SECRETsecretSECRETsecret"
 	newOrder    = "POST /api/v3/order"
+	changeOrder = "POST /api/v3/order/cancelReplace"
 	testOrder   = "POST /api/v3/order/test"
 	getOrder    = "GET /api/v3/order"
 	cancelOrder = "DELETE /api/v3/order"
@@ -39,6 +40,9 @@ type (
 )
 
 var val = fixed.MustParse
+
+// noChanges leaves the agent only the swap.
+func noChanges(s *state) { s.Replaces = "none" }
 
 // market is an exchange with its venue. The account has 1 ETH and 1000 USDT.
 type market struct {

@@ -11,8 +11,8 @@ import (
 func TestPauseOfTheAPIDelaysAnExitWithoutAQuarantine(t *testing.T) {
 	const message = "Rest API trading is not enabled."
 	for name, requests := range map[string][]string{
-		"test orders pass": {newOrder},
-		"test orders fail": {newOrder, newOrder + "/test"},
+		"test orders pass": {newOrder, changeOrder},
+		"test orders fail": {newOrder, changeOrder, testOrder},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPosition(t, "")

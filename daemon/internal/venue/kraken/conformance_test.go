@@ -15,11 +15,23 @@ import (
 
 // TestConformance checks that the venue survives lost responses, and crashes around an order.
 func TestConformance(t *testing.T) {
-	venuetest.Run(t, func(t *testing.T) *venuetest.Venue {
-		d := newTrader(t, nil)
-		t.Cleanup(d.checkSecrets)
-		return d.conformance()
-	}, nil)
+	venuetest.Run(t, openVenue, nil)
+}
+
+func openVenue(t *testing.T) *venuetest.Venue {
+	d := newTrader(t, nil)
+	t.Cleanup(d.checkSecrets)
+	return d.conformance()
+}
+
+func TestInterruptedSwapsLong(t *testing.T) {
+	tier.Long(t)
+	venuetest.RunPart(t, venuetest.WithoutChanges(openVenue), nil, true)
+}
+
+func TestLostRecordsOfSwapsLong(t *testing.T) {
+	tier.Long(t)
+	venuetest.RunLostRecords(t, venuetest.WithoutChanges(openVenue))
 }
 
 func TestSpotConformance(t *testing.T) {
@@ -73,6 +85,9 @@ var reads = []string{"BalanceEx", "Time", "AssetPairs", "Assets", "Ticker"}
 
 type rules = krakentest.Rules
 
+// noAmends leaves the agent only the swap.
+func noAmends(r *rules) { r.Amends = "none" }
+
 func (d *trader) faults() map[venuetest.Fault]func(core.Action) {
 	fail := func(f krakentest.Fault) func(core.Action) { return func(core.Action) { d.server.Fail(f) } }
 	refuse := func(method, text string) func(core.Action) {
@@ -99,10 +114,12 @@ func (d *trader) faults() map[venuetest.Fault]func(core.Action) {
 		}),
 		venuetest.OverstatedMinimum: edit(venuetest.Edit{Replace: `"ordermin":"0`, With: `"ordermin":"9`}),
 		venuetest.StopsRejected: edit(venuetest.Edit{
-			Request: "stop-loss-limit", With: `{"error":["EOrder:Scheduled orders limit exceeded"]}`,
+			Request: `stop-loss-limit|trigger_price=19`, // The trigger of a sale is above the market.
+			With:    `{"error":["EOrder:Scheduled orders limit exceeded"]}`,
 		}),
 		venuetest.LaggingLists: func(core.Action) { d.server.Lag(8 * time.Second) },
 		venuetest.NoHistory:    edit(venuetest.Edit{Request: "start=", Status: 503}),
+		venuetest.NoChanges:    change(noAmends),
 		venuetest.LateCoins: func(core.Action) {
 			d.server.Change(func(r *rules) { r.FreeLag = venuetest.FreeLag })
 		},

@@ -9,6 +9,10 @@
 // stop-loss-limit order on the last trade. It triggers at once if the market is below the trigger
 // already, and then rests as a limit order while the bid is below its limit.
 //
+// A stop is moved with AmendOrder, which the exchange documents as atomic. An amend can't change an
+// order's type, so the stop sells by getting the sale's limit and a trigger above the market. If
+// that is rejected, a lower limit is tried alone, because the stop may have triggered already.
+//
 // Self-trade prevention lets an exit through: a sell or a stop that meets a resting buy of the same
 // account cancels that buy. A buy that meets a resting sell is cancelled itself. No other order of
 // the account is ever cancelled.
@@ -42,13 +46,14 @@
 //     unknown error.
 //   - A used nonce makes an order ambiguous too, because the rejection may be that of a copy. The
 //     order is looked up by its ID, whereas a query is repeated at once. A duplicate client order
-//     ID is ambiguous, and raises ReplayAlert.
+//     ID is ambiguous, and raises ReplayAlert, unless the request was the copy of a stop.
+//   - "EOrder:No amendable parameters" confirms an amend, because the order has those terms.
 //   - If the clock or a new description of the pair can't be read, the last reading applies.
 //
 // After a rate limit error, a lockout or HTTP 429, queries back off for 10 s, or until the time
-// that EService:Throttled names if that is within 5 minutes. The stop is kept meanwhile, because
-// its final status could not be read. It is also kept while the pair is cancel_only or post_only.
-// The bid is a public call, so a rate limit on it pauses only the bid.
+// that EService:Throttled names if that is within 5 minutes. The stop is not cancelled meanwhile,
+// because its final status could not be read. It is kept as it is while the pair is cancel_only or
+// post_only. The bid is a public call, so a rate limit on it pauses only the bid.
 //
 // # Fees
 //
@@ -56,6 +61,11 @@
 // that if the order has the flag fcib, or if the balances before and after a buy show it.
 //
 // # Limitations
+//
+// Kraken does not document whether an amended trigger above the market triggers at once, or whether
+// a triggered stop can be amended. If the exchange rejects the amend, or the sale rests although
+// the bid meets its limit, the stop is cancelled and a plain sell follows. An amend is assumed not
+// to count towards the limit on calls.
 //
 // The exchange accepts deadlines of 2 to 60 s. To leave a margin, an order that expires within
 // 3.5 s is not sent.
@@ -68,8 +78,8 @@
 // (krakentest), never against the exchange.
 //
 // Kraken's separate limit on orders is not modelled, and a restart can exceed the limit on calls,
-// unless the count is kept (see rate_limit_persistence.go). A move of the stop waits until there is
-// room for an exit too, so with short ticks a trailing stop may move a few ticks late. On a shared
+// unless the count is kept (see rate_limit_persistence.go). A move that needs a cancel waits
+// until there is room for an exit too, so with short ticks it may be a few ticks late. On a shared
 // key, the balances and the status of a resting stop can be 40 s old.
 //
 // At a slow exchange, reading the pair's description after a rejection can occupy the open

@@ -38,7 +38,7 @@ func (d *trader) checkFlat() {
 	}
 }
 
-func TestEveryPositionGetsAStopAndEveryExitCancelsIt(t *testing.T) {
+func TestEveryPositionGetsAStopAndNoExitLeavesIt(t *testing.T) {
 	d := startProtected(t)
 	for range 30 {
 		if d.Tick(1); d.Holding() != (len(d.server.Stops()) == 1) {
@@ -108,6 +108,7 @@ func TestOnlyTheStopsStatusIsReadBetweenItsCancelAndTheNextOrder(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHolder(t, nil)
+			h.server.Change(noAmends)
 			h.Spec += "tick: {interval: 1h}"
 			h.Start()
 			h.run(12)

@@ -40,6 +40,9 @@ economics: {tradeQuantity: "0.1", feeBpsBuy: 26, feeBpsSell: 26, slippageBpsLimi
 venue: {kraken: {secretRef: {name: kraken}}}
 `
 
+// lostBuyTicks exceeds the ticks for which a buy without a trace stays open: its life, and 90 s.
+const lostBuyTicks = 24
+
 // trader is an agent that trades on the market, with a tick every 5 s.
 type trader struct {
 	*agenttest.Agent
@@ -322,7 +325,7 @@ func TestOrderThatIsTenSecondsLate(t *testing.T) {
 			d.server.Fail(fault)
 			d.untilAmbiguous()
 			close(gone)
-			d.Until("the order's status", 12, func() bool { return d.State().Open == nil })
+			d.Until("the order's status", lostBuyTicks, func() bool { return d.State().Open == nil })
 			d.tradesAgain()
 			d.reconcile()
 		})
@@ -385,12 +388,13 @@ func TestExchangesOwnLimitOfCallsIsKept(t *testing.T) {
 	d.Until("a flat position", 12, d.Flat)
 	d.server.Fail(krakentest.Fault{Method: "AddOrder", Cut: true, Unexecuted: true})
 	d.untilAmbiguous()
-	d.Until("the order's status", 12, func() bool { return d.State().Open == nil })
+	d.Until("the order's status", lostBuyTicks, func() bool { return d.State().Open == nil })
 	d.tradesAgain()
-	d.reconcile()
+	d.Until("a flat position", 12, d.Flat)
 	if n := limited(); n != 0 {
 		t.Errorf("in all: expected no limit to be exceeded, found it %d times in %d calls", n, len(d.server.Log()))
 	}
+	d.reconcile() // It restarts the agent, which keeps no count of its calls here.
 }
 
 // TestRestThatTheExchangeTakesNoOrderForStaysThere: a sell is filled but for less than the least

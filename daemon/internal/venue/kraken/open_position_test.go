@@ -104,7 +104,12 @@ func TestFilledStopIsNoAnomaly(t *testing.T) {
 		"a gap":          func(h *holder) { h.move(-500) },
 		"during a crash": func(h *holder) { h.Crash(); wick(h); h.Clock.Advance(time.Minute); h.Start() },
 		"at a takeover":  func(h *holder) { h.Crash(); wick(h); h.PodUID = "second"; h.Start() },
+		"at its move": func(h *holder) {
+			h.server.Fail(krakentest.Fault{Method: "AmendOrder", Before: func() { wick(h) }})
+			h.move(150)
+		},
 		"at its cancel": func(h *holder) {
+			h.server.Change(noAmends)
 			h.server.Fail(krakentest.Fault{Method: "CancelOrder", Before: func() { wick(h) }})
 			h.move(150)
 		},
@@ -130,7 +135,13 @@ func TestFilledStopIsNoAnomaly(t *testing.T) {
 
 func TestHoldingStaysWithinTheLowestRateLimit(t *testing.T) {
 	replaced := func(f krakentest.Fault) func(*holder) {
-		return func(h *holder) { h.server.Fail(f); h.move(150) }
+		return func(h *holder) {
+			if f.Method != "AmendOrder" {
+				h.server.Change(noAmends)
+			}
+			h.server.Fail(f)
+			h.move(150)
+		}
 	}
 	for name, event := range map[string]func(*holder){
 		"a crash":    func(h *holder) { h.Restart() },
@@ -142,6 +153,8 @@ func TestHoldingStaysWithinTheLowestRateLimit(t *testing.T) {
 				h.run(1)
 			}
 		},
+		"a move's response is lost": replaced(krakentest.Fault{Method: "AmendOrder", Cut: true}),
+		"a move never arrives":      replaced(krakentest.Fault{Method: "AmendOrder", Cut: true, Unexecuted: true}),
 		"a stop's response is lost": replaced(krakentest.Fault{Method: "AddOrder", Cut: true}),
 		"a stop never arrives":      replaced(krakentest.Fault{Method: "AddOrder", Cut: true, Unexecuted: true}),
 		"a stop arrives too late": replaced(krakentest.Fault{

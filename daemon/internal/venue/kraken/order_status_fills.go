@@ -38,6 +38,9 @@ func (x *order) report(txid string, side core.Side) *spot.OrderReport {
 		r.Type = spot.StopLimit
 		r.Trigger = x.Descr.Price
 		r.Limit = x.Descr.Price2
+		if r.State == spot.Open && strings.Contains(x.Misc, "stopped") { // Its trigger guards nothing any more.
+			r.Type = spot.RestingLimit
+		}
 	}
 	return r
 }

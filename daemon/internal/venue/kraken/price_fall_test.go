@@ -24,6 +24,12 @@ func startResting(t *testing.T, interval time.Duration) *holder {
 	return h
 }
 
+// eachWay runs a subtest at an exchange that amends orders, and at one that leaves only the swap.
+func eachWay(t *testing.T, name string, run func(t *testing.T, way func(*rules))) {
+	t.Run(name+"/amend", func(t *testing.T) { run(t, func(*rules) {}) })
+	t.Run(name+"/swap", func(t *testing.T) { run(t, noAmends) })
+}
+
 // slide lets the price fall by 0.25 % a second, for 30 s.
 func (h *holder) slide() {
 	for range 30 {
@@ -81,8 +87,9 @@ func TestOverloadInAFallLeavesTheSaleToTheStop(t *testing.T) {
 		{"a move, and no orders", orders, move},
 		{"a move, and no queries", krakentest.Queries, move},
 	} {
-		t.Run(test.name, func(t *testing.T) {
+		eachWay(t, test.name, func(t *testing.T, way func(*rules)) {
 			h := startResting(t, time.Hour)
+			h.server.Change(way)
 			h.server.Refuse(test.refused)
 			test.before(h)
 			h.slide()
@@ -96,14 +103,26 @@ func TestOverloadInAFallLeavesTheSaleToTheStop(t *testing.T) {
 }
 
 func TestGapIsSoldSoonAfterOneBusyResponse(t *testing.T) {
-	h := startResting(t, time.Hour)
-	h.server.Fail(krakentest.Fault{Method: "AddOrder", Unexecuted: true, Errors: []string{"EService:Busy"}})
-	h.move(-600)
-	h.expect("the sale", 20*time.Second, h.sold)
-	if all := h.server.Orders(); len(all) != 3 || all[2].Trigger != 0 {
-		t.Errorf("expected a sell, and no second stop above the market, found %+v", all)
+	for method, c := range map[string]struct {
+		amends string
+		limit  time.Duration
+		orders int
+	}{
+		"AmendOrder": {"", 2 * time.Second, 2},
+		"AddOrder":   {"none", 20 * time.Second, 3},
+	} {
+		t.Run(method, func(t *testing.T) {
+			h := startResting(t, time.Hour)
+			h.server.Change(func(r *rules) { r.Amends = c.amends })
+			h.server.Fail(krakentest.Fault{Method: method, Unexecuted: true, Errors: []string{"EService:Busy"}})
+			h.move(-600)
+			h.expect("the sale", c.limit, h.sold)
+			if all := h.server.Orders(); len(all) != c.orders || c.orders == 3 && all[2].Trigger != 0 {
+				t.Errorf("expected %d orders, and no second stop above the market, found %+v", c.orders, all)
+			}
+			h.checkSold()
+		})
 	}
-	h.checkSold()
 }
 
 func TestStopThatIsCancelledManuallyIsReplacedBetweenTicks(t *testing.T) {
@@ -115,7 +134,16 @@ func TestStopThatIsCancelledManuallyIsReplacedBetweenTicks(t *testing.T) {
 func TestStartInAGapSellsAtOnce(t *testing.T) {
 	for name, beforeCrash := range map[string]func(*holder){
 		"a working stop": func(*holder) {},
+		"a recorded change": func(h *holder) {
+			h.server.Refuse(krakentest.Orders | krakentest.Queries)
+			h.want = core.Flat
+			h.Tick(1)
+			if stop := h.State().Stop(); stop == nil || stop.Stop.Next.Side == "" {
+				h.T.Fatalf("expected a pending change, found %+v", stop)
+			}
+		},
 		"a recorded cancel": func(h *holder) {
+			h.server.Change(noAmends)
 			h.server.Fail(krakentest.Fault{Method: "CancelOrder", Unexecuted: true, Status: 503, After: func() {
 				h.server.Refuse(krakentest.Queries)
 			}})
@@ -154,6 +182,9 @@ func TestOutageStaysWithinTheLowestRateLimit(t *testing.T) {
 			t.Run(fmt.Sprint(name, ", ticks of ", interval), func(t *testing.T) {
 				h := startResting(t, interval)
 				h.interval = interval
+				if refused == krakentest.Validations || refused == krakentest.Cancels { // Only a swap needs them.
+					h.server.Change(noAmends)
+				}
 				h.server.Refuse(refused)
 				h.want = core.Flat
 				h.run(int(time.Minute / interval))

@@ -40,6 +40,8 @@ type order struct {
 	Flags     string `json:"oflags"`
 	OpenTime  amount `json:"opentm"`
 	CloseTime amount `json:"closetm"`
+	// Misc is a list of words, separated by commas. It has "stopped" once a stop has triggered.
+	Misc string `json:"misc"`
 }
 
 type (

@@ -180,7 +180,9 @@ func (c *client) signed(ctx context.Context, keep reserve, method string, form u
 }
 
 // tradingMethods are the private methods that a trade needs. A good key may be refused any other.
-var tradingMethods = []string{"AddOrder", "CancelOrder", "BalanceEx", "OpenOrders", "ClosedOrders", "QueryOrders"}
+var tradingMethods = []string{
+	"AddOrder", "AmendOrder", "CancelOrder", "BalanceEx", "OpenOrders", "ClosedOrders", "QueryOrders",
+}
 
 // showsAccess reports whether a signed call belongs in the access log. The preflight's query of an
 // unknown order is left out, because it is meant to fail.
@@ -194,6 +196,11 @@ func (c *client) noteAccess(method string, form url.Values, err *spot.Error) {
 		return
 	}
 	switch {
+	case method == "AmendOrder": // After a rejected amend, a cancel and a sell may still succeed.
+		method = spot.BuyOrStop
+		if err != nil && strings.HasPrefix(err.Text, nothingToAmend) {
+			err = nil
+		}
 	case method == "AddOrder" && (form.Get("type") == "buy" || form.Get("ordertype") != "limit"):
 		method = spot.BuyOrStop
 	case form.Has("validate"):

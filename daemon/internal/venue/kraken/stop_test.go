@@ -196,7 +196,7 @@ func TestValidateStop(t *testing.T) {
 func TestStopThatTheListsOmitIsNeitherWorkingNorGone(t *testing.T) {
 	m := newMarket(t, nil)
 	m.server.Lag(3 * time.Second)
-	m.server.Fail(krakentest.Fault{Method: "AddOrder", Cut: true})
+	m.server.Fail(krakentest.Fault{Method: "AddOrder", Cut: true, Times: -1}) // A copy's response would confirm it.
 	o := m.stop("1", "1920")
 	m.expect("a lost reply", m.do(o), core.Ambiguous)
 	m.expect("a query", m.venue.Query(m.ctx(), o), core.Ambiguous)
