@@ -33,6 +33,9 @@ func Price(td *v1alpha1.TauDaemon, price string) string {
 func DescribeStop(td *v1alpha1.TauDaemon, stop *v1alpha1.ExchangeStopReport) string {
 	state := "has"
 	switch stop.State {
+	case v1alpha1.ExchangeStopSelling:
+		return fmt.Sprintf("the exchange has an order to sell %s at %s or more, which has not filled yet",
+			Coins(td, stop.Quantity), Price(td, stop.Trigger))
 	case v1alpha1.ExchangeStopPendingNew:
 		state = "has yet to confirm"
 	case v1alpha1.ExchangeStopPendingCancel:

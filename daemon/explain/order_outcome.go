@@ -20,22 +20,46 @@ var results = map[core.Result]string{
 	core.Ambiguous: "has an unknown status",
 }
 
-// Outcome explains the status of an order, and its new fills, in whole sentences.
+// AsSale returns the outcome of an exchange stop that has been changed into the sale as that of a
+// plain sell, because that is what the order has become. It returns any other outcome as it is.
+// wasSale is true if an earlier record has made that change.
+func AsSale(o *core.Outcome, wasSale bool) *core.Outcome {
+	if !o.Stop || !wasSale && !o.BeginsSale() {
+		return o
+	}
+	sale := *o
+	sale.Stop = false
+	return &sale
+}
+
+// Outcome explains the status of an order, and its new fills, in whole sentences. Pass the outcome
+// through [AsSale] first.
 func (u Units) Outcome(o *core.Outcome) string {
+	order := "the " + string(o.Side)
+	if o.Stop {
+		order = "the exchange stop"
+	}
 	switch {
 	case o.Manual:
 		return u.describeOutcome("your own sell at the exchange", o)
 	case o.TooSmall && len(o.Fills) == 0:
 		return Sentences(Reason(reason.PositionTooSmall))
+	case o.RecoversTerms() && len(o.Fills) == 0 && o.BeginsSale():
+		limit := u.price(o.Changed.Limit)
+		return Sentences("the exchange stop has become a sell at "+limit+" or more", unrecordedChange)
+	case o.RecoversTerms() && len(o.Fills) == 0:
+		return Sentences("the exchange stop has moved to "+u.price(o.Changed.Trigger), unrecordedChange)
 	case o.Edited > 0 && len(o.Fills) == 0:
 		return Sentences("the exchange stop was edited, but not by this agent", "its trigger is "+u.price(o.Edited))
 	case o.External && o.Result == core.Cancelled:
-		return Sentences(WithDetail("the exchange stop was cancelled, but not by this agent", o.Reason))
-	case o.Stop:
-		return u.describeOutcome("the exchange stop", o)
+		return Sentences(WithDetail(order+" was cancelled, but not by this agent", o.Reason))
+	case o.Stop && o.Changed != nil && o.Result == core.Pending && len(o.Fills) == 0:
+		return Sentences("the exchange stop was moved to " + u.price(o.Changed.Trigger))
 	}
-	return u.describeOutcome("the "+string(o.Side), o)
+	return u.describeOutcome(order, o)
 }
+
+const unrecordedChange = "that change was missing from the agent's ledger"
 
 // Unfilled explains the outcome of a buy that ended without a fill, or of a burn that failed, and returns
 // "" for any other. The text says "the last buy", so it can be shown until the next one.

@@ -118,7 +118,8 @@ func (u Units) Anomaly(a *core.Anomaly) string {
 		return a.Detail
 	}
 	v := values{Anomaly: *a, units: u}
-	if a.Reason == reason.VenueDisagrees { // the sources may well be fresh, and agree with each other
+	// The code's own message would be untrue: the sources may well agree, and nothing was rejected.
+	if a.Reason == reason.VenueDisagrees || a.Reason == reason.RequestLost {
 		return v.reason(a.Reason)
 	}
 	return v.fill(message)

@@ -70,7 +70,7 @@ var reasons = map[reason.Code]string{
 	reason.PositionTooSmall: "the position is below the exchange's minimum order, so the exchange stop is " +
 		"kept; flatten --keep-coins ends the position without a sale",
 	reason.SoldByHand: "sold manually",
-	reason.LeftToStop: "the exchange stop is about to sell",
+	reason.LeftToStop: "the order that rests at the exchange is left to sell",
 	reason.NothingToBurn: "the burn was cancelled, because no share to burn is set or the trade left no " +
 		"profit",
 
@@ -118,6 +118,7 @@ var reasons = map[reason.Code]string{
 	reason.DuplicateOrder:        "the exchange had already seen a {side} of {qty} ({detail})",
 	reason.DuplicateFill: "a {side} with {qty} remaining was filled with {found}, so the exchange reported " +
 		"a fill twice",
+	reason.RequestLost: "the request for a {side} of {qty} was lost, and the exchange shows no trace of it ({detail})",
 	reason.OutsidePriceBand: "a {side} at {price} is outside the price band around {reference}, so it is " +
 		"booked at {limit}",
 }

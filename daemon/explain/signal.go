@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -85,8 +86,8 @@ const wantedNoPosition = "the strategy wanted no position"
 // describeWant says what the proposal p meant for the position that the tick t began with.
 func describeWant(p *core.Proposal, t *core.Tick) string {
 	held := t.Position > 0
-	if t.Act != nil { // A status shows a tick with the position that its order has left.
-		held = t.Act.Side == core.Sell
+	if a := cmp.Or(t.Act, t.Change); a != nil { // A status shows a tick with the position that its order has left.
+		held = a.Side == core.Sell
 	}
 	hasBuyTerms := p.Amount > 0 || p.Below > 0 || p.Size > 0
 	switch {

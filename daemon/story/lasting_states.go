@@ -125,7 +125,8 @@ func (t *teller) saleWaits(tick *core.Tick) bool {
 		return false
 	}
 	open := t.books().Open
-	return open == nil || open.Side != core.Sell || open.Trigger > 0 || tick.Obs.Unresolved != nil
+	selling := open != nil && open.Side == core.Sell && (open.Trigger == 0 || open.IsSale())
+	return !selling || tick.Obs.Unresolved != nil
 }
 
 // addBlock adds a block if it applies, unless it is a normal part of trading, such as the cooldown.

@@ -72,7 +72,7 @@ func (r *Reader) List() *List {
 	if r.gap != "" {
 		l.Warnings = append(l.Warnings, "the history is incomplete at its end: "+r.gap)
 	}
-	if open := r.State.Open; open != nil && (open.Trigger == 0 || open.Ambiguous) {
+	if open := r.State.Open; open != nil && (open.Trigger == 0 || open.IsSale() || open.Ambiguous) {
 		l.Warnings = append(l.Warnings, fmt.Sprintf("a %s has no final status yet, so it may have more fills",
 			open.Side))
 	}

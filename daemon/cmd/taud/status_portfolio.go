@@ -112,7 +112,7 @@ func lastHeld(of *state.Agent) string {
 		text = "Its ledger ends with a position of " + u.Quantity(s.Position.Qty.String())
 	}
 	switch {
-	case s.Protected():
+	case s.Protected() && !s.SaleRests():
 		text += " and a stop order at the exchange, set at " + u.Price(s.Stop().Trigger.String()) +
 			", which may have sold since"
 	case s.Open != nil:

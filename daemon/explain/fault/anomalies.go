@@ -168,7 +168,7 @@ var anomalies = map[Code]Row{
 	},
 	OrderRejected: {
 		Consequence: quarantined,
-		Cause:       "an order was not accepted",
+		Cause:       "an order was not accepted, or its request was lost",
 		Remedy:      "read the venue's error with ledger show --kind outcome",
 	},
 	StopRejected: {

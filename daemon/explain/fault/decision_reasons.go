@@ -75,7 +75,8 @@ var sales = []Entry{
 // delayedSales says why a sale was not submitted.
 var delayedSales = []Entry{
 	{reason.LeftToStop, "The price has reached the exchange stop. The daemon gives that order 5 seconds to sell, " +
-		"and otherwise sells the position itself."},
+		"and otherwise sells the position itself. The code also appears while the agent's own sell rests at the " +
+		"exchange, and is left to fill."},
 	{reason.BidTooLow, "Buyers at your exchange offer far less than the price sources show, so the agent [does not " +
 		"sell to them](../trading/stops.md#at-what-price). To sell anyway, at up to 15 % below the sources' price, " +
 		"run `flatten`."},
@@ -146,4 +147,6 @@ var exactCauses = []Entry{
 		"the market."},
 	{reason.DuplicateOrder, "[ReplayAlert](#replayalert): the exchange had already seen the order."},
 	{reason.DuplicateFill, "[ReplayAlert](#replayalert): the exchange reported a fill twice."},
+	{reason.RequestLost, "[OrderRejected](#orderrejected): the exchange shows no trace of the order, so its request " +
+		"was lost on the way. The exchange has rejected nothing."},
 }

@@ -355,6 +355,9 @@ func Stop(
 ) string {
 	state := string(stop.State)
 	switch {
+	case stop.State == v1alpha1.ExchangeStopSelling:
+		return fmt.Sprintf("Changed into a sell order: sells %s at %s or more, order %s",
+			u.Quantity(stop.Quantity), u.Price(stop.Trigger), stop.OrderID)
 	case isStop(unresolved, stop):
 		state = "Unconfirmed"
 	case stop.State == v1alpha1.ExchangeStopWorking:

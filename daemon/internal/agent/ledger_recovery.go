@@ -403,7 +403,7 @@ func (k *leaseHistory) notePosition(r *replayedLedger) {
 		return
 	}
 	k.report.Position.Quantity = s.Position.Qty.String()
-	k.report.OpenIntent = s.Open != nil && !s.Protected()
+	k.report.OpenIntent = report.OpenIntent(s)
 	k.report.ExchangeStop = report.ExchangeStop(&r.lastBoot.Params, s)
 	if s.Open == nil {
 		k.report.UnresolvedOrder = nil

@@ -9,20 +9,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/test/agenttest"
 )
 
-// changer returns an agent that has bought 4 coins at 100, and has moved its stop from 97 to
-// 100.88.
-func changer(t *testing.T) (*agenttest.Agent, *agenttest.ChangingMarket) {
-	a := agenttest.New(t, spec, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}",
-		"risk: {exchangeStop: true, trailingStopBps: 300, takeProfitBps: 500}")
-	a.Strategy = alwaysLong{}
-	m := a.UseChangingMarket()
-	a.Start()
-	a.Until("a stop", 10, a.Protected)
-	a.Price = agenttest.At("104")
-	a.Tick(1)
-	return a, m
-}
-
 // without returns the records with every match of the pattern removed, from the index from on.
 func without(records []*ledger.Record, from int, pattern string) []*ledger.Record {
 	re := regexp.MustCompile(pattern)
@@ -35,7 +21,7 @@ func without(records []*ledger.Record, from int, pattern string) []*ledger.Recor
 }
 
 func TestWrongChangeFailsTheAudit(t *testing.T) {
-	a, m := changer(t)
+	a, m := agenttest.NewWithMovedStop(t, spec)
 	m.SaleRests = true
 	a.Price = agenttest.At("106")
 	a.Tick(1)
@@ -72,7 +58,7 @@ func TestWrongChangeFailsTheAudit(t *testing.T) {
 }
 
 func TestRecoveredTermsPassOnlyAfterABootAndKeepThePriceBand(t *testing.T) {
-	a, _ := changer(t)
+	a, _ := agenttest.NewWithMovedStop(t, spec)
 	a.Stop()
 	a.Start()
 	stop := a.State().Stop()
@@ -94,7 +80,7 @@ func TestRecoveredTermsPassOnlyAfterABootAndKeepThePriceBand(t *testing.T) {
 }
 
 func TestRollbackMayForgetARestingSale(t *testing.T) {
-	a, m := changer(t)
+	a, m := agenttest.NewWithMovedStop(t, spec)
 	m.SaleRests = true
 	a.Price = agenttest.At("106")
 	a.Tick(1)

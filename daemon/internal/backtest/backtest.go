@@ -158,6 +158,7 @@ func (*unrecorded) SealError() error { return nil }
 func recordingConfig(o *Options) (*config.Config, error) {
 	c := o.Config.ForRecording()
 	c.Params.SingleTry = true
+	c.Params.ChangesStop = false // The paper venue only swaps a stop.
 	if o.Data.Kind != Candles {
 		return c, nil
 	}

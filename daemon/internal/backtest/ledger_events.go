@@ -46,6 +46,8 @@ func stanceOf(s *core.State) stance {
 	found := stance{holds: s.Position.Qty > 0, exits: s.Exit != ""}
 	if s.Open != nil {
 		found.order = s.Open.Side
+	}
+	if s.Open != nil && !s.Open.IsSale() {
 		found.trigger = s.Open.Trigger
 	}
 	return found
@@ -95,7 +97,11 @@ func (e *event) answers(order *event) bool {
 	return order.open == nil || e.outcome.Result != core.Pending
 }
 
-// fillsStop reports whether the record is a fill of the exchange stop.
+// fillsStop reports whether the record is a fill of the exchange stop, and not of a sale that the
+// stop was changed into.
 func (e *event) fillsStop() bool {
-	return e != nil && e.outcome != nil && len(e.outcome.Fills) > 0 && e.stance.trigger > 0 && e.outcome.Stop
+	if e == nil || e.outcome == nil || e.outcome.BeginsSale() {
+		return false
+	}
+	return len(e.outcome.Fills) > 0 && e.stance.trigger > 0 && e.outcome.Stop
 }

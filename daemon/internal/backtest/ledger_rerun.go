@@ -202,6 +202,7 @@ func (r *rerun) newLoop(ctx context.Context, boot *core.Boot, from *replay.Repla
 // configAt returns the tested configuration, as far as the ticks after a recorded boot allow it.
 func (r *rerun) configAt(boot *core.Boot) (*config.Config, error) {
 	c := *r.o.Config
+	c.Params.ChangesStop = false // The paper venue only swaps a stop.
 	// With the recorded digest, each recorded edit clears what it cleared then, such as the signal's windows.
 	c.Digest = strings.TrimPrefix(boot.Config, "sha256:")
 	if r.o.Strategy == nil && c.Params.Strategy.Kind != "" { // The signals are those of the recorded strategy.

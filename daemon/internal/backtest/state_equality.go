@@ -31,18 +31,10 @@ func sameMode(a, b *core.State) bool {
 // sameAmounts reports whether two states of one mode are equal.
 func sameAmounts(a, b *core.State) bool {
 	return a.Tick == b.Tick &&
+		a.Accounts == b.Accounts &&
 		a.RegularMS == b.RegularMS &&
 		a.LastPrice == b.LastPrice &&
-		a.Trades == b.Trades &&
-		a.Losses == b.Losses &&
-		a.Position == b.Position &&
 		a.Covered.MS == b.Covered.MS &&
-		a.TradePnL == b.TradePnL &&
-		a.RealizedPnL == b.RealizedPnL &&
-		a.Burned == b.Burned &&
-		a.Cash == b.Cash &&
-		a.Peak == b.Peak &&
-		a.DayStart == b.DayStart &&
 		a.Open == b.Open &&
 		a.Fallback == b.Fallback &&
 		a.Strategy.CandleMS == b.Strategy.CandleMS &&

@@ -63,7 +63,11 @@ func eachField(path string, a, b reflect.Value, visit func(string, reflect.Value
 	switch a.Kind() {
 	case reflect.Struct:
 		for i := range a.NumField() {
-			eachField(path+"."+a.Type().Field(i).Name, a.Field(i), b.Field(i), visit)
+			name := "." + a.Type().Field(i).Name
+			if a.Type().Field(i).Anonymous { // Its fields are promoted.
+				name = ""
+			}
+			eachField(path+name, a.Field(i), b.Field(i), visit)
 		}
 	case reflect.Array, reflect.Slice:
 		for i := range a.Len() {

@@ -39,11 +39,13 @@ func preflightReport(checks preflight.Result, due bool) (state v1alpha1.Prefligh
 func ExchangeStop(p *core.Params, s *core.State) *v1alpha1.ExchangeStopReport {
 	switch stop := s.Stop(); {
 	case stop != nil:
+		state := stopState(stop)
+		price := cmp.Or(stop.Stop.Edited, stop.Trigger)
+		if state == v1alpha1.ExchangeStopSelling {
+			price = stop.Limit
+		}
 		return &v1alpha1.ExchangeStopReport{
-			State:    v1alpha1.ExchangeStopState(stop.Stop.State),
-			Trigger:  cmp.Or(stop.Stop.Edited, stop.Trigger).String(),
-			Quantity: stop.Qty.String(),
-			OrderID:  stop.ID,
+			State: state, Trigger: price.String(), Quantity: stop.Qty.String(), OrderID: stop.ID,
 		}
 	case s.SkipsStop(p):
 		return &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone, Skipped: true}
@@ -52,6 +54,23 @@ func ExchangeStop(p *core.Params, s *core.State) *v1alpha1.ExchangeStopReport {
 	}
 	return nil
 }
+
+// stopState returns the state that a report gives the open exchange stop, which may be nil.
+func stopState(stop *core.Intent) v1alpha1.ExchangeStopState {
+	switch {
+	case stop == nil:
+		return v1alpha1.ExchangeStopNone
+	case stop.IsSale():
+		return v1alpha1.ExchangeStopSelling
+	case stop.Stop.Next.Side != "": // The order keeps its terms until the change takes effect.
+		return v1alpha1.ExchangeStopWorking
+	}
+	return v1alpha1.ExchangeStopState(stop.Stop.State)
+}
+
+// OpenIntent reports whether an order is open, other than an exchange stop that only waits for its
+// trigger.
+func OpenIntent(s *core.State) bool { return s.Open != nil && (!s.Protected() || s.SaleRests()) }
 
 // BuyRequest returns the report of the buy that waits for approval, or nil.
 func BuyRequest(status loop.RunStatus) *v1alpha1.BuyRequest {
@@ -161,7 +180,8 @@ func Position(status loop.RunStatus) v1alpha1.PositionReport {
 	if status.Mark.Price > 0 {
 		p.MarkTime = metav1.NewTime(time.UnixMilli(status.Mark.MS))
 	}
-	if s.Protected() && status.Boot.Params.StopWaitMS > 0 { // a simulated venue confirms nothing
+	working := stopState(s.Open) == v1alpha1.ExchangeStopWorking
+	if working && status.Boot.Params.StopWaitMS > 0 { // a simulated venue confirms nothing
 		p.StopConfirmTime = metav1.NewTime(status.StopConfirmed)
 	}
 	p.StopPrice = stopPrice(&status.Boot.Params, s)

@@ -134,6 +134,7 @@ func (r *Reporter) Observer() loop.Observer {
 	return loop.Observer{
 		Tick: r.Tick, Idle: r.Publish, Commit: metrics.LedgerCommit,
 		Outcome: func(order venue.Order, out *core.Outcome) {
+			order.Action = order.WithTerms(out.Changed)
 			r.noteSale(order, out)
 			r.rules.Outcome(&order.Action, out)
 			if out.Side != core.Sell {
@@ -322,7 +323,7 @@ func (r *Reporter) Report(run loop.RunStatus, phase v1alpha1.Phase) v1alpha1.Rep
 		Quarantine:   r.quarantineReport(s.Quarantine),
 		Position:     Position(run),
 		Mark:         Mark(run),
-		OpenIntent:   s.Open != nil && !s.Protected() || run.Reconciling,
+		OpenIntent:   OpenIntent(s) || run.Reconciling,
 		ExchangeStop: ExchangeStop(&run.Boot.Params, s),
 		Draining:     run.Flatten,
 		Verb:         run.Control,

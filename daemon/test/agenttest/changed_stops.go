@@ -3,9 +3,11 @@ package agenttest
 import (
 	"cmp"
 	"context"
+	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/internal/config"
+	"github.com/taudaemon/taudaemon/daemon/internal/strategy"
 	"github.com/taudaemon/taudaemon/daemon/internal/venue"
 	"github.com/taudaemon/taudaemon/daemon/internal/venue/paper"
 )
@@ -65,4 +67,27 @@ func (m *ChangingMarket) replace(ctx context.Context, o venue.Order, next core.A
 func (m *ChangingMarket) current(o venue.Order) venue.Order {
 	o.ID = cmp.Or(m.latest[o.ID], o.ID)
 	return o
+}
+
+// NewWithMovedStop returns a running agent at a ChangingMarket. It has bought at 100, and has moved
+// its stop from 97 to 100.88 at a price of 104. It takes its profit from 105 on. The fragments are
+// as for New.
+func NewWithMovedStop(t testing.TB, spec ...string) (*Agent, *ChangingMarket) {
+	a := New(t, append(spec, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}",
+		"risk: {exchangeStop: true, trailingStopBps: 300, takeProfitBps: 500}")...)
+	a.Strategy = alwaysLong{}
+	m := a.UseChangingMarket()
+	a.Start()
+	a.Until("a stop", 10, a.Protected)
+	a.Price = At("104")
+	a.Tick(1)
+	return a, m
+}
+
+type alwaysLong struct{}
+
+func (alwaysLong) WantsHistory() bool { return false }
+
+func (alwaysLong) Ask(context.Context, *strategy.Request) core.Proposal {
+	return core.Proposal{Want: core.Long}
 }

@@ -97,7 +97,8 @@ func (a *Agent) CheckReplay() {
 				rec.Seq, rec.Kind, got, want)
 		}
 		if open := replayer.State.Open; open != nil && open.Seq == rec.Seq {
-			if ids[open.ID] {
+			lateBuy := rec.Kind == ledger.KindCommand && open.Side == core.Buy // It is adopted under its own ID.
+			if ids[open.ID] && !lateBuy {
 				a.T.Fatalf("two intents have the order ID %s", open.ID)
 			}
 			ids[open.ID] = true

@@ -237,6 +237,7 @@ func (p *Page) take(r *records.Record, hash func() ledger.Hash) error {
 	}
 	p.next = r.Seq + 1
 	p.recordMS = r.MS
+	open := p.trades.State.Open
 	p.book(r)
 	switch {
 	case r.Early:
@@ -261,6 +262,7 @@ func (p *Page) take(r *records.Record, hash func() ledger.Hash) error {
 		if err != nil {
 			return err
 		}
+		o = explain.AsSale(o, open.IsSale())
 		p.outcome(o)
 		books, err := r.Books()
 		p.History.Outcome(r.Seq, o, books)
@@ -319,6 +321,8 @@ func (p *Page) tick(seq uint64, hash ledger.Hash, t *core.Tick) {
 	switch {
 	case t.Act != nil:
 		kind = string(t.Act.Side)
+	case t.Change != nil:
+		kind = string(t.Change.Side)
 	case t.Denied != "" || t.Exit != "" || explain.Refusal(t) != "":
 		kind = "denied"
 	}

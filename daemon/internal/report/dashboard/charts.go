@@ -115,8 +115,10 @@ func (p *plots) intent(a *core.Action) {
 	}
 }
 
-// outcome marks an order's first fill, or a burn. ms is the time of its record.
+// outcome marks an order's first fill, or a burn. ms is the time of its record, and o has passed
+// explain.AsSale.
 func (p *plots) outcome(ms int64, o *core.Outcome) {
+	p.intent(o.Changed)
 	order := chart.Order{Side: o.Side}
 	if o.Stop {
 		order.Reason = "exchange stop"

@@ -5,8 +5,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file follows a pushed flat or share to the end of its sale. The sell is usually ordered after the
-// proposal's tick, because the exchange stop must be cancelled first, and a sale may take several orders.
+// This file follows a pushed flat or share to the end of its sale. The sell may be ordered after
+// the proposal's tick, if the exchange stop must be cancelled first, and a sale may take several
+// orders.
 
 // sale is the sale that pushed proposals have asked for. It is zero if none is under way.
 type sale struct {
@@ -16,6 +17,8 @@ type sale struct {
 	// total sums up the sale's orders, and is nil before the first. seq is the record of the latest one.
 	total *Order
 	seq   uint64
+	// stopID is set if the latest order is the exchange stop, changed into the sale.
+	stopID string
 }
 
 // followSale begins, continues or ends the sale at t, the newest tick, whose record has the number seq.
@@ -33,7 +36,9 @@ func (l *Log) followSale(seq uint64, t *core.Tick) {
 	switch part := t.Facts.PartialExit; {
 	case l.sale.ids == nil:
 	case t.Act != nil && t.Act.Side == core.Sell:
-		l.orderSale(seq, t.Act)
+		l.orderSale(seq, "", t.Act)
+	case t.Change != nil:
+		l.orderSale(seq, t.Cancel, t.Change)
 	case t.Position == 0 && t.Obs.Unresolved == nil:
 		l.endSale(Decision{Outcome: NoChange, Message: "no position was left to sell"})
 	case t.Exit == "" && part.Denied != "" && part.KeepShare == l.sale.hold:
@@ -41,8 +46,9 @@ func (l *Log) followSale(seq uint64, t *core.Tick) {
 	}
 }
 
-// orderSale adds a sell, whose record has the number seq, if it serves the sale.
-func (l *Log) orderSale(seq uint64, sell *core.Action) {
+// orderSale adds a sell, whose record has the number seq, if it serves the sale. stopID is that
+// of the exchange stop that gets the sell's terms, or "" for a new order.
+func (l *Log) orderSale(seq uint64, stopID string, sell *core.Action) {
 	s := &l.sale
 	if s.ids == nil || sell.Trigger > 0 || s.hold > 0 && !sell.IsPartialExit() {
 		return
@@ -54,13 +60,15 @@ func (l *Log) orderSale(seq uint64, sell *core.Action) {
 		next.Fee = s.total.Fee
 	}
 	s.seq = seq
+	s.stopID = stopID
 	l.showSale(next, true)
 }
 
 // followSaleOutcome adds an outcome to the sale, and ends the sale if nothing is left to sell.
 func (l *Log) followSaleOutcome(o *core.Outcome, books *core.Books) {
 	s := &l.sale
-	own := s.total != nil && s.seq == o.Intent && o.Side == core.Sell
+	changed := s.stopID != "" && s.stopID == o.ID && !o.Stop // A stop whose change has failed is not the sale.
+	own := s.total != nil && (s.seq == o.Intent || changed) && o.Side == core.Sell
 	if own {
 		l.showSale(s.total.with(o, books), true)
 	}

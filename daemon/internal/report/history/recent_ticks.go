@@ -194,13 +194,14 @@ func (o *Order) Filled() (quantity, price fixed.Value) {
 func (l *Log) Step(seq uint64, s *core.Step) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if s.Act != nil {
-		l.orderSale(seq, s.Act)
+	if a := cmp.Or(s.Act, s.Change); a != nil {
+		l.orderSale(seq, s.Cancel, a)
 	}
 	l.addAfter(l.agent.Units().Step(s).String())
 }
 
 // Outcome adds the outcome record with the sequence number seq. books are those in that record, or nil.
+// o must have passed [explain.AsSale].
 func (l *Log) Outcome(seq uint64, o *core.Outcome, books *core.Books) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

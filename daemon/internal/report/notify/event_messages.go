@@ -106,7 +106,8 @@ type trade struct {
 }
 
 func tradeOf(order venue.Order, out *core.Outcome) trade {
-	t := trade{side: out.Side, cause: order.Reason, rule: order.Rule, manual: out.Manual}
+	terms := order.WithTerms(out.Changed)
+	t := trade{side: out.Side, cause: terms.Reason, rule: terms.Rule, manual: out.Manual}
 	t.quantity, t.value = explain.Filled(out)
 	return t
 }
@@ -198,7 +199,7 @@ func (notice *stopNotice) note(out *core.Outcome) {
 	switch {
 	case len(out.Fills) > 0:
 		notice.cause = ""
-	case out.Edited > 0:
+	case out.Edited > 0 && !out.RecoversTerms():
 		notice.cause = "The exchange stop was edited at the exchange"
 	case out.External:
 		notice.cause = "You or the exchange cancelled the exchange stop"
@@ -387,6 +388,9 @@ func (n *Notifier) Stopped(l *loop.Loop, err error) {
 // leaves describes what a daemon leaves behind when it stops.
 func (n *Notifier) leaves(s *core.State) string {
 	switch {
+	case s.SaleRests():
+		return n.holding(s) + " A sell order at " + n.price(s.Open.Limit) + " or more is still open, and no stop " +
+			"protects the position now." + n.cancelAdvice(s.Open)
 	case s.Protected():
 		return n.holding(s) + " Only the stop order at " + n.price(s.Stop().Trigger) + " protects it now." +
 			n.cancelAdvice(s.Open)

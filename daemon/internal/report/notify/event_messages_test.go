@@ -575,3 +575,26 @@ func TestDeniedShareAndExpiredLongAreAnnouncedOnce(t *testing.T) {
 	}
 	r.expect("No longer waiting to buy at or below 1 USD, because the buy signal has expired.")
 }
+
+func TestSaleByAChangeIsAnnouncedWithItsOwnReason(t *testing.T) {
+	r := newRecorder(t)
+	stop := venue.Order{Action: core.Action{Side: core.Sell, Trigger: 1940 * fixed.One, Reason: reason.StopLoss}}
+	r.Observer().Outcome(stop, &core.Outcome{
+		Side: core.Sell, Stop: true, Fills: []core.Fill{at("1", "2100")},
+		Changed: &core.Action{Reason: reason.TakeProfit},
+	})
+	r.see(held("1"))
+	r.expect("Sold 1 ETH at 2,100 USD for 2,100 USD, because the take-profit was reached. " +
+		"Holding 1 ETH, bought at 2,000 USD.")
+}
+
+func TestRecoveredTermsAreNotAnnouncedAsAnEdit(t *testing.T) {
+	r := newRecorder(t)
+	terms := core.Action{Side: core.Sell, Trigger: 1950 * fixed.One, Reason: reason.Recovered}
+	out := &core.Outcome{Side: core.Sell, Stop: true, Edited: terms.Trigger, Changed: &terms}
+	r.Observer().Outcome(venue.Order{}, out)
+	s := held("1")
+	s.Open = &core.Intent{Action: terms, Stop: core.StopStatus{State: core.StopWorking}}
+	r.see(s)
+	r.expect()
+}

@@ -212,7 +212,7 @@ func (n *Notifier) Observer() loop.Observer {
 		Outcome: func(order venue.Order, out *core.Outcome) {
 			n.noteOutcome(order, out)
 			n.stopNotice.note(out)
-			n.narrator.noteOutcome(out)
+			n.narrator.noteOutcome(explain.AsSale(out, order.Selling))
 		},
 		Command: n.noteCommand,
 		Left:    n.announceLeftOrder,
