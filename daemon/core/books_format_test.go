@@ -28,8 +28,10 @@ func TestEveryFieldOfTheStateIsInTheBooksOrListed(t *testing.T) {
 		ScaleOut: s.Strategy.ScaleOut, Long: s.Strategy.Long, ExitedMS: 4,
 	}
 	after := reflect.ValueOf(core.StateOf(s.BooksToRecord()))
-	for field, value := range reflect.ValueOf(*s).Fields() {
-		kept := reflect.DeepEqual(value.Interface(), after.FieldByName(field.Name).Interface())
+	before := reflect.ValueOf(*s)
+	for _, field := range reflect.VisibleFields(before.Type()) {
+		at := field.Index
+		kept := reflect.DeepEqual(before.FieldByIndex(at).Interface(), after.FieldByIndex(at).Interface())
 		if kept == slices.Contains(notInTheBooks, field.Name) {
 			t.Errorf("State.%s: in the books is %t; add it to Books, or correct notInTheBooks", field.Name, kept)
 		}
