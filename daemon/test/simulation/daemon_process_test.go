@@ -402,7 +402,7 @@ func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id s
 	}
 	p, onPaper := w.exchange.(*paper)
 	if act := decision.Act; onPaper && act != nil {
-		s := submission{id, act.Side, act.Trigger > 0}
+		s := submission{id: id, side: act.Side, stop: act.Trigger > 0}
 		w.judgeSubmission(&s)
 		p.kept.orders = append(p.kept.orders, order{submission: s, open: true, qty: act.Qty})
 	}

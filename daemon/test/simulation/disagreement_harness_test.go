@@ -41,7 +41,7 @@ type disagreement struct {
 
 	// copied is the copy of the data folder, which was made when the books had ordersAtCopy.
 	copied        []copiedFile
-	ordersAtCopy  int
+	ordersAtCopy  []order
 	copiedHolding bool
 	// wrongKey is set while the Secret has the key of the other account.
 	wrongKey bool
@@ -65,7 +65,7 @@ var disagreementSteps = map[string]func(d *disagreement, arg string){
 
 	"copy":    (*disagreement).copyData,
 	"restore": func(d *disagreement, _ string) { d.replaceData(d.copied, d.ordersAtCopy) },
-	"delete":  func(d *disagreement, _ string) { d.replaceData(nil, 0) },
+	"delete":  func(d *disagreement, _ string) { d.replaceData(nil, nil) },
 	"stray":   func(d *disagreement, _ string) { d.addStrayPosition() },
 	"key":     (*disagreement).changeKey,
 	"wrong":   (*disagreement).makeWrong,
@@ -302,7 +302,7 @@ type copiedFile struct {
 // copyData copies the data folder while the daemon is "running" or "stopped".
 func (d *disagreement) copyData(state string) {
 	read := func() {
-		d.ordersAtCopy = len(d.accounts.books().orders)
+		d.ordersAtCopy = d.accounts.books().orders
 		d.copiedHolding = d.holds()
 		d.copied = nil
 		check(filepath.Walk(d.dataDir(), func(path string, info fs.FileInfo, err error) error {
@@ -322,8 +322,8 @@ func (d *disagreement) copyData(state string) {
 	}
 }
 
-// replaceData replaces the data folder by files, whose ledger has the account's first known orders.
-func (d *disagreement) replaceData(files []copiedFile, known int) {
+// replaceData replaces the data folder by files, whose ledger has the known orders.
+func (d *disagreement) replaceData(files []copiedFile, known []order) {
 	d.whileDown(false, func() {
 		check(os.RemoveAll(d.dataDir()))
 		for _, f := range files {
@@ -333,7 +333,11 @@ func (d *disagreement) replaceData(files []copiedFile, known int) {
 				check(os.WriteFile(f.path, f.content, f.mode.Perm()))
 			}
 		}
-		lacked := d.accounts.books().orders[known:]
+		all := d.accounts.books().orders
+		lacked := all[len(known):]
+		if n := len(known) - 1; n >= 0 && (all[n].trigger != known[n].trigger || all[n].limit != known[n].limit) {
+			lacked = all[n:] // It has been amended.
+		}
 		bought := slices.ContainsFunc(lacked, func(o order) bool { return o.side == core.Buy && o.total.Qty > 0 })
 		d.lacksPosition = bought && d.holds()
 		d.listHidden = len(lacked) > 0 && d.accounts.wrong == emptyLists

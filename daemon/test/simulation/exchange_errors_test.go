@@ -122,7 +122,7 @@ func (s tradeStep) play(
 			w.apply(s.event)
 			w.pass(w.interval - time.Minute) // a slow agent may not tick sooner
 		}
-		w.await(130*time.Second, func() bool {
+		w.await(200*time.Second, func() bool {
 			if w.quarantine.Active {
 				quarantines = append(quarantines, w.quarantine.Reason)
 			}

@@ -44,9 +44,9 @@ func TestWaitThatTheDaemonChoseBeginsNoQuarantine(t *testing.T) {
 
 func TestStuckExitBeginsAQuarantine(t *testing.T) {
 	for _, line := range []string{
-		"binance 1s" + holdsWithAStop + "busy=cancel/5m fall=250 want=flat",
-		"kraken 1s" + holdsWithAStop + "busy=validation/5m fall=250 want=flat",
-		"kraken 1s" + holdsWithAStop + "busy=order/5m want=flat",
+		"binance 1s" + holdsWithAStop + "changes=none busy=cancel/5m fall=250 want=flat",
+		"kraken 1s" + holdsWithAStop + "changes=none busy=validation/5m fall=250 want=flat",
+		"binance 1s" + holdsWithAStop + "busy=order/5m want=flat",
 	} {
 		if why, _ := firstQuarantine(t, line); why != core.Stalled {
 			t.Errorf("%s: expected the quarantine %s, found %q", line, core.Stalled, why)

@@ -202,7 +202,7 @@ func (k kraken) books() books {
 			continue
 		}
 		b.add(o.Manual, order{
-			submission: submission{id: o.ClientID, side: core.Side(o.Side), stop: o.Trigger > 0},
+			submission: submission{id: o.ClientID, side: core.Side(o.Side), stop: o.Trigger > 0 && !o.AmendedToSell},
 			open:       o.Status == "open", qty: o.Volume, cost: o.Cost, total: core.Fill{Qty: o.Executed, Fee: o.Fee},
 			limit: o.Limit, trigger: o.Trigger,
 		})

@@ -114,6 +114,7 @@ var kinds = append([]kind{
 	lasting(limitOnly, kind{args: "40s", live: true}),
 	{name: "lag", args: "0s 3s 8s", live: true, apply: func(w *world, d string) { w.setLag(duration(d)) }},
 	{name: "nodeadline", undrawn: true, live: true, apply: func(w *world, _ string) { w.ignoreDeadlines() }},
+	{name: "aftercancel", undrawn: true, live: true, apply: (*world).refuseOrdersAfterCancel},
 	{name: "changes", undrawn: true, live: true, apply: (*world).setChanges},
 	{name: "freelag", undrawn: true, live: true, apply: func(w *world, d string) { w.exchange.freeLag(duration(d)) }},
 	krakenRule("oldstatus", func(r *krakentest.Rules, d string) { r.OldStatus = duration(d) }),

@@ -105,6 +105,8 @@ type guardEvidence struct {
 	guardMeter
 	// cause is an exception that lasts until the present gap ends, or "".
 	cause guardException
+	// wanted is true if the manifest asks for an exchange stop.
+	wanted bool
 	// rested is true if an order was open at the last look, and selling if a change has made it the sale.
 	rested, selling bool
 	// refusedAt is when the exchange last refused every order, and doubtAt when the ledger last may have lacked one.
@@ -123,16 +125,18 @@ func (w *world) setLag(d time.Duration) {
 // noteGuard judges the invariant. served is the request that the exchange has just served, or nil.
 func (w *world) noteGuard(b books, served *submission) {
 	g := &w.guard
-	wanted := w.process == nil && !g.since.IsZero() || w.process != nil && w.process.config.Params.StopStepBps > 0
 	if w.venue != "kraken" && w.venue != "binance" {
 		return
+	}
+	if p := w.process; p != nil { // Without a stop-loss, the stop price may be 0, or too low for the exchange.
+		g.wanted = p.config.Params.StopStepBps > 0 && p.config.Params.SizingStopBps() > 0
 	}
 	open := b.open()
 	bid := scale(w.price, w.basis)
 	guarded := slices.ContainsFunc(open, func(o order) bool { return o.limit <= bid })
-	unguarded := wanted && b.coins-w.dust > w.maxDust() && !guarded
+	unguarded := g.wanted && b.coins-w.dust > w.maxDust() && !guarded
 	if served != nil && served.change && len(open) > 0 {
-		g.selling = open[0].trigger == 0 || open[0].trigger > bid
+		g.selling = !open[0].stop
 	}
 	switch removed := g.rested && len(open) == 0; {
 	case !unguarded:

@@ -77,7 +77,7 @@ func TestLateStatusHidesNoFillOfTheStop(t *testing.T) {
 		"foreign;", "foreign; unheld", "foreign; oldbalances=60s", "foreign; oldbalances=3s", ";", "; oldbalances=60s",
 		"; oldbalances=8s",
 	} {
-		line := "kraken ppp stay flatten " + account + " oldstatus=60s depth=0.1 race=cancel" + stop3
+		line := "kraken ppp stay flatten " + account + " oldstatus=60s depth=0.1 changes=none race=cancel" + stop3
 		v := runLine(t, line)
 		if found := v.failure(); found != nil || !slices.Contains(v.judged, booksEveryFill) {
 			t.Errorf("want right books, got %v and %q\n%s", found, v.judged, must(parseTrial(line)).command())
@@ -96,6 +96,7 @@ func TestCoinsBoughtDuringALateStatusAreNotSold(t *testing.T) {
 					w.step()
 				}
 			}
+			w.setChanges("none")
 			w.pushProposal()
 			steps(120)
 			for _, lag := range []string{"oldstatus", "oldbalances"} {

@@ -105,6 +105,8 @@ type portfolioWorld struct {
 	running sync.WaitGroup
 	// overloaded is set while Kraken may respond that it is busy.
 	overloaded atomic.Bool
+	// mayFail is set while a gateway may fail requests, and so cause copies that the exchange refuses.
+	mayFail atomic.Bool
 	// strategyDown is set while the strategy gives no valid response.
 	strategyDown atomic.Bool
 
@@ -395,6 +397,7 @@ func (a *portfolioWorld) serveExchange(rw http.ResponseWriter, r *http.Request, 
 	has := func(part string) bool { return strings.Contains(text, part) }
 	expected := has("EOrder:Invalid order") || has("EOrder:Unknown order") || has("-2013") || has("-2043") ||
 		has("Insufficient funds") && bytes.Contains(body, []byte("validate=true"))
+	expected = expected || a.mayFail.Load() && (reply.Code == http.StatusBadGateway || has("No amendable"))
 	expected = expected || has("EService:Busy") && a.overloaded.Load()
 	expected = expected || (has("EAPI:Invalid nonce") || has("arguments:deadline")) && a.exchangeJitter.Load() > 0
 	if (reply.Code != http.StatusOK || has(`"error":["`)) && !expected {

@@ -204,6 +204,16 @@ func (w *world) overload(arg string) {
 	}
 }
 
+// refuseOrdersAfterCancel lets the exchange refuse all orders for d, from the next cancel on.
+func (w *world) refuseOrdersAfterCancel(d string) {
+	w.onSubmission = func(s *submission) {
+		if s.side == "" {
+			w.onSubmission = nil
+			w.until[busy("order")] = time.Now().Add(duration(d))
+		}
+	}
+}
+
 func (w *world) overloaded() bool {
 	return slices.ContainsFunc([]condition{busy("order"), busy("validation"), busy("cancel"), busy("query")}, w.during)
 }
@@ -393,9 +403,10 @@ func TestFalls(t *testing.T) {
 		{"one refused order", "refused=order slide=25/30s", ""},
 		{"flat while no order is taken", "busy=order+validation/45s want=flat wait=6s slide=25/30s", ""},
 		{"a stop far above the price", "busy=order+validation/45s level=stop/90000 wait=6s slide=25/30s", ""},
-		{"flat while orders only validate", "busy=order/45s want=flat wait=6s slide=25/30s", failedSwap},
+		{"flat while orders only validate", "busy=order/45s want=flat wait=6s slide=25/30s", ""},
+		{"a swap whose sell is refused", "changes=none want=flat aftercancel=45s wait=6s slide=25/30s", failedSwap},
 		{"a gap, and back", "gap=600 wait=12s slide=-25/10s", recoveredGap},
-		{"a gap between two limits", "rise=150 wait=9s gap=600 busy=query/15s slide=10/30s", raisedStop},
+		{"a gap between two limits", "rise=150 wait=9s gap=600 busy=order+query/15s slide=10/30s", raisedStop},
 		{"an outage before a rise", "blackout=70s wait=90s slide=-25/5s", ""},
 		{"a gap in an outage", "blackout=100s gap=1000 wait=2m", ""},
 		{"a gap, and only the venue is back", "blackout=70s noquorum=3m gap=1000 wait=90s", ""},

@@ -58,6 +58,8 @@ type plot struct {
 	// fills loses the replies to the buy and the stop, and ends in a fall that fills the stop.
 	// Otherwise the stop is moved, the daemon is restarted, and the user flattens.
 	fills bool
+	// swaps makes the exchange reject changes, so that the stop is cancelled.
+	swaps bool
 }
 
 var plots = []plot{
@@ -65,6 +67,7 @@ var plots = []plot{
 	{name: "fill", fills: true},
 	{name: "late-flatten", late: true},
 	{name: "late-fill", late: true, fills: true},
+	{name: "late-swap", late: true, swaps: true},
 }
 
 // alteredExchange changes the responses of an exchange, and judges a run by its books. The world's
@@ -91,6 +94,7 @@ func runAltered(t *testing.T, venue string, alter func(member, any) any, play fu
 		x.exchange = w.exchange
 		x.world = w
 		w.exchange = x
+		w.guard.misreports = true
 		play(x)
 	})
 	maps.DeleteFunc(x.harms, func(_ harm, found bool) bool { return !found })
@@ -183,12 +187,12 @@ func (x *alteredExchange) fills(side core.Side) (n int) {
 // flat allows for the dust that an estimated fee leaves.
 func (x *alteredExchange) flat() bool { return x.books().coins < tradeQty/50 }
 
-// stop returns the ID of the resting stop, or "".
+// stop returns the ID and the trigger of the resting stop, or "".
 func (x *alteredExchange) stop() string {
 	b := x.books()
 	for _, o := range b.open() {
 		if o.stop && b.coins-o.qty < tradeQty/50 {
-			return o.id
+			return o.id + " at " + o.trigger.String()
 		}
 	}
 	return ""
@@ -214,6 +218,9 @@ func (x *alteredExchange) awaitStop(old string) bool {
 func (p plot) play(x *alteredExchange) {
 	w := x.world
 	x.altered = !p.late
+	if p.swaps {
+		setChanges(x.exchange, "none")
+	}
 	if p.fills {
 		x.placeOwnersBid()
 		w.requestFaults = []requestFault{{name: "reset", class: "order"}, {name: "reset", class: "order"}}
@@ -226,7 +233,7 @@ func (p plot) play(x *alteredExchange) {
 	x.pass(3 * time.Second)
 	x.altered = true
 	if !p.fills {
-		w.requestFaults = []requestFault{{name: "refused", class: "validation"}} // so that there is an error
+		w.requestFaults = []requestFault{{name: "refused", class: "order"}} // so that there is an error
 		w.move(250)
 		x.note(unmovedStop, guarded && !x.awaitStop(x.stop()))
 		x.pass(2 * time.Second)

@@ -139,7 +139,7 @@ func (s *signalRun) watchOrders() {
 		exchange.ServeHTTP(rw, r)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		all := slices.DeleteFunc(s.markets[0].books().orders, func(o order) bool { return o.trigger > 0 })
+		all := slices.DeleteFunc(s.markets[0].books().orders, func(o order) bool { return o.stop })
 		for _, o := range all[len(s.orders):] {
 			s.network.logf("ORDER to %s fills %s", o.side, o.total.Qty)
 			s.orders = append(s.orders, timedOrder{o, dayTime()})

@@ -119,8 +119,8 @@ func TestSlowFlattenLeavesASteepFallToTheStop(t *testing.T) {
 
 // The second trade begins below the price at which the first one's stop was kept. That is no fall.
 func TestSlowFlattenForgetsTheFallOfAnEarlierTrade(t *testing.T) {
-	const first = "delay=private/before/4s flatten slide=10/60s wait=2m delay=private/before/0s wait=1m release "
-	const second = "want=long wait=2m want=keep delay=private/before/8s wait=1m flatten wait=45s"
+	const first = "changes=none delay=private/before/4s flatten slide=10/60s wait=2m delay=private/before/0s wait=1m release "
+	const second = "want=long wait=2m want=keep delay=private/before/8s wait=1m flatten wait=1m"
 	slowScript{traits: "stop", events: first + second, fills: "buy stop buy sell"}.run(t, "binance")
 }
 
@@ -224,8 +224,8 @@ func TestSlowPricesDoNotHideACancelledStop(t *testing.T) {
 
 // The grace period has room for a forced sell when the first sell is submitted, but not once that has missed.
 func TestSlowShutdownPlacesAStopAfterAMissedSell(t *testing.T) {
-	s := must(parse("kraken 1h stop: hold want=keep wait=20s delay=private+public+sources/before/9s wait=40s " +
-		"depth=0.03 flatten wait=55s"))
+	s := must(parse("kraken 1h stop: changes=none hold want=keep wait=20s " +
+		"delay=private+public+sources/before/9s wait=40s depth=0.03 flatten wait=55s"))
 	r := runWith(t, s, traceOutput(), func(w *world) {
 		stopForGood(w)
 		if stops := len(w.exchange.books().open()); stops != 1 {
@@ -241,14 +241,19 @@ func TestSlowShutdownPlacesAStopAfterAMissedSell(t *testing.T) {
 // leaves either one sale or the stop.
 func TestSlowSaleMeetsTheEndOfItsDaemon(t *testing.T) {
 	const slow = "delay=private/before/"
+	const swap = "changes=none " + slow
+	const leaseEnds = "flatten wait=5s noapi=1h wait=1m"
 	for name, c := range map[string]slowScript{
-		"too slow to sell":              {"stop", slow + "14s flatten wait=2m", "buy", 1, nil},
+		"too slow for a response":       {"stop", slow + "14s flatten wait=2m", "buy sell", 0, nil},
 		"the fallback exit":             {"", slow + "10s diskfail=0 flatten wait=30s", "buy sell", 0, nil},
-		"a shutdown with time":          {"stop", slow + "4s flatten wait=12s", "buy sell", 0, stopForGood},
-		"a shutdown without it":         {"stop", slow + "10s flatten wait=12s", "buy", 1, stopForGood},
-		"a shutdown during a slow sell": {"stop", "delay=order/before/9s flatten wait=6s", "buy", 1, stopForGood},
-		"a shutdown after a lost sell":  {"stop", "lostrequest=order flatten wait=6s", "buy", 1, stopForGood},
-		"a Lease that runs out":         {"stop cluster", slow + "8s flatten wait=5s noapi=1h wait=1m", "buy", 1, nil},
+		"a shutdown":                    {"stop", slow + "10s flatten wait=12s", "buy sell", 0, stopForGood},
+		"a shutdown during a slow sell": {"stop", "delay=order/before/9s flatten wait=6s", "buy sell", 0, stopForGood},
+		"a shutdown after a lost sell":  {"stop", "lostrequest=order flatten wait=6s", "buy sell", 0, stopForGood},
+		"a Lease that runs out":         {"stop cluster", slow + "8s " + leaseEnds, "buy sell", 0, nil},
+		"too slow to swap":              {"stop", swap + "14s flatten wait=2m", "buy", 1, nil},
+		"a shutdown with time to swap":  {"stop", swap + "4s flatten wait=30s", "buy sell", 0, stopForGood},
+		"a shutdown without it":         {"stop", swap + "10s flatten wait=12s", "buy", 1, stopForGood},
+		"a Lease too short to swap":     {"stop cluster", swap + "8s " + leaseEnds, "buy", 1, nil},
 		"a deletion":                    {"stop cluster", slow + "3s", "buy sell", 0, deleteWithFlatten},
 		"a slower deletion":             {"stop cluster", slow + "8s", "buy sell", 0, deleteWithFlatten},
 		"a crash before the sell": {

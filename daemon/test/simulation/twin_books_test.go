@@ -63,6 +63,7 @@ type twinMarket struct {
 	resumeIsDue bool
 	// adopted is set if the export has sold more than the agent's orders.
 	adopted bool
+	guard   guardMeter
 }
 
 func (m *twinMarket) owners() fixed.Value { return fixed.Value(m.own.Load()) }

@@ -13,7 +13,8 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// The disruptions of a swap, in which the exchange stop is cancelled for a higher one, or for a sell.
+// The disruptions of a move of the exchange stop, or of an exit. In all but the server errors, the exchange also
+// rejects changes, so that the stop is swapped.
 const (
 	stopsRefused  disruption = "stops refused" // also in a validation
 	coinsHeld     disruption = "coins freed late"
@@ -31,8 +32,6 @@ var (
 	stopGaps = map[disruption]time.Duration{
 		coinsHeld:   holdTime + 5*time.Second,
 		noFundsOnce: 5 * time.Second,
-		unavailable: 35 * time.Second,
-		serverError: 35 * time.Second,
 		// The next order lacks its coins, so the daemon repeats the cancel, and then that order.
 		cancelIgnored: time.Second,
 	}
@@ -100,22 +99,65 @@ func (w *twin) swapSpell() (spell, bool) {
 // serveExchange responds in the exchange's place if a disruption hits the request.
 func (w *twin) serveExchange(rw http.ResponseWriter, r *http.Request, body []byte) {
 	w.network.logf("%s %s %.160s", r.Method, r.URL.Path, body)
-	if s, ok := w.swapSpell(); ok && w.during(s.disruption) && w.hits(s, r, body) {
-		w.network.logf("FAULT %s", s.disruption)
-		response := swapResponses[w.venue][s.disruption]
+	s, disrupted := w.swapSpell()
+	disrupted = disrupted && w.during(s.disruption)
+	_, sent := classify(r, body)
+	respond := func(d disruption) {
+		w.network.logf("FAULT %s", d)
+		response := swapResponses[w.venue][d]
 		rw.WriteHeader(response.status)
 		_, _ = io.WriteString(rw, response.body) // the daemon may have given up
-		return
 	}
-	w.exchange.ServeHTTP(rw, r)
-	w.timeStopGaps()
+	switch serverFails := s.disruption == unavailable || s.disruption == serverError; {
+	case disrupted && !serverFails && sent != nil && sent.change:
+		respond(noFundsOnce)
+	case disrupted && w.hits(s, r, body):
+		respond(s.disruption)
+	default:
+		w.exchange.ServeHTTP(rw, r)
+		w.timeStopGaps()
+		if sent != nil {
+			w.noteGuards()
+		}
+	}
+}
+
+// noteGuards judges whether each position has an order: see guard_invariant_test.go.
+func (w *twin) noteGuards() {
+	i := w.incidentAt(dayTime())
+	_, swapping := w.swapSpell()
+	var exception guardException
+	switch recent := len(i.spells) > 0 && dayTime() < i.to+recoveryTime; {
+	case swapping && recent:
+		exception = swapped // inspectSwap has each disruption's own limit.
+	case recent:
+		exception = deadDaemon
+	}
+	for n, market := range w.markets {
+		price := scale(w.price(n, dayTime()), w.premiumBps)
+		open := market.books().open()
+		guarded := slices.ContainsFunc(open, func(o order) bool { return o.limit <= price })
+		own := exception
+		switch {
+		case market.cancelled:
+			own = removedByOwner
+		case len(open) > 0 && open[0].stop:
+			own = bidBelowTheStop
+		}
+		w.mu.Lock()
+		err := market.guard.note(market.holds() && !guarded, own)
+		w.mu.Unlock()
+		if err != nil {
+			w.find(longStopGaps, dayTime(), "%s: %v", market.coin, err)
+		}
+	}
 }
 
 func (w *twin) hits(s spell, r *http.Request, body []byte) (hit bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	class, sent := classify(r, body)
-	isStop := strings.Contains(r.URL.RawQuery+string(body), "stop")
+	isStop := strings.Contains(r.URL.RawQuery+string(body), "stop") || sent != nil && sent.change
 	first := !w.swaps.met[s]
 	if class == "cancel" {
 		w.swaps.cancelled = time.Now()

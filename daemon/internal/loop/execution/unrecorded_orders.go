@@ -69,8 +69,8 @@ type comparison struct {
 	ordinary bool
 	// recent is true if the ledger was written within recentLedger.
 	recent bool
-	// inherited is the ID of the exchange stop that the ledger had at the start, or "".
-	inherited string
+	// inherited is the exchange stop that the ledger had at the start, or the zero value.
+	inherited core.Intent
 	// isNew is true if the list includes the account's history, because the ledger is new.
 	isNew bool
 	// fromArchive is true if the ledger was restored from its archive.
@@ -117,7 +117,7 @@ func (e *Executor) beginComparison(r *replay.Replayer, b *core.Boot, incomplete 
 	}
 	s.recent = e.Clock.Machine().Until(writtenMS).Abs() < recentLedger
 	if stop := r.State.Stop(); stop != nil {
-		s.inherited = stop.ID
+		s.inherited = *stop
 	}
 	if s.intent != "" { // the outcome record that names this exit may never have been written
 		s.known = append(s.known, core.FallbackID(s.intent))
@@ -283,6 +283,9 @@ func (e *Executor) adoptNext(r *Reply) error {
 		o := &s.orders[0]
 		ours := o.Agent && o.Side == core.Sell && (o.Trigger > 0 || o.State != venue.Resting)
 		switch {
+		case s.showsUnrecordedChange(o):
+			s.lacked = o.ID
+			continue
 		case slices.Contains(s.known, o.ID), !strings.HasPrefix(o.ID, core.OrderIDMark) && !e.State.IsOwnSell(o.ID):
 			continue
 		case s.fromArchive && o.Agent && o.State == venue.Unfilled && o.MS < s.recorded:
@@ -308,6 +311,15 @@ func (e *Executor) adoptNext(r *Reply) error {
 		s.conclude()
 	}
 	return nil
+}
+
+// showsUnrecordedChange reports whether o is the ledger's stop after a move or a sale that no record has. The
+// stop's own status shows that too, unless the exchange fails to find it.
+func (c *comparison) showsUnrecordedChange(o *venue.Listed) bool {
+	stop := &c.inherited
+	unchanged := stop.Stop.Next.Side == "" && stop.Stop.SellingMS == 0
+	isSale := o.Trigger == 0 && o.Limit != stop.Limit
+	return o.ID == stop.ID && o.Agent && unchanged && (isSale || o.Trigger > stop.Trigger)
 }
 
 // conclude ends the comparison, or names the order for which the daemon must pause.

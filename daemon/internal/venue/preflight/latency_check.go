@@ -12,10 +12,10 @@ import (
 
 const (
 	// exitRequests is about how many sequential requests lie between a price drop and the sell, and
-	// swapRequests how many more an exchange stop adds. The simulation compares them with real
-	// exits.
-	exitRequests = 5
-	swapRequests = 5
+	// changeRequests how many if the exchange stop becomes that sell. The simulation compares them with
+	// real exits.
+	exitRequests   = 5
+	changeRequests = 2
 	// slowRoundTrip is the latency at which a tick's or a swap's requests risk missing the default
 	// deadline.
 	slowRoundTrip = 750 * time.Millisecond
@@ -99,7 +99,7 @@ func (r *run) latency() {
 	}
 	exit := core.ConfirmMS*time.Millisecond + exitRequests*trip
 	if r.Params.StopStepBps > 0 {
-		exit += swapRequests * trip
+		exit = core.ConfirmMS*time.Millisecond + changeRequests*trip
 	}
 	verdict := Pass
 	advice := ""

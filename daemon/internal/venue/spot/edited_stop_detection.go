@@ -38,7 +38,7 @@ func (v *Venue) edited(ctx context.Context, o venue.Order, r *OrderReport) fixed
 		if placed.Trigger == 0 {
 			return 0
 		}
-		if m.Floor > 0 { // the price band of that time may have raised its limit
+		if m.Floor > 0 && r.Type != RestingLimit { // the price band of that time may have raised its limit
 			placed.Limit = max(r.shown(placed).Limit, min(m.down(o.Limit), placed.Trigger))
 		}
 	}

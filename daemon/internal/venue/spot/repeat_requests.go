@@ -37,7 +37,7 @@ const (
 	// blindQueries is how many failed queries are followed by copies that need the balances. More of those
 	// readings would leave no room in Kraken's rate limit for the query.
 	blindQueries = 2
-	// copyLife is the time to live of a copy or a change at a quick exchange.
+	// copyLife is the time to live of a copy or a move at a quick exchange.
 	copyLife = 5 * time.Second
 	// sweepTime is for how long the ID of a repeated stop is cancelled after the stop has ended.
 	sweepTime = 3 * time.Minute
@@ -84,10 +84,11 @@ func (v *Venue) tries(ctx context.Context, n int) iter.Seq[int] {
 	}
 }
 
-// deadline returns the deadline of a request that is sent now, or false if the Lease ends too soon for one.
-func (v *Venue) deadline(ctx context.Context) (time.Time, bool) {
+// deadline returns the deadline of a request that is sent now, or false if the Lease ends too soon for one. A
+// late sale does no harm, so it always lives long enough for an exchange that has just become slow.
+func (v *Venue) deadline(ctx context.Context, t Terms) (time.Time, bool) {
 	life := copyLife
-	if v.driver.Latency().Response > 0 {
+	if t.Trigger == 0 || v.driver.Latency().Slow {
 		life = venue.SlowLife
 	}
 	server := v.driver.ServerTime() // first, so that a pause of this process makes the deadline earlier
@@ -131,7 +132,7 @@ func (v *Venue) repeatStop(ctx context.Context, o venue.Order, t Terms, tries in
 			continue
 		}
 		var inTime bool
-		if t.Deadline, inTime = v.deadline(ctx); sold || !inTime {
+		if t.Deadline, inTime = v.deadline(ctx, t); sold || !inTime {
 			return nil
 		}
 		switch r, err := v.driver.Place(v.hasty(ctx), t); {

@@ -40,6 +40,9 @@ func (s *Server) amendOrder(form url.Values) (any, []string) {
 		o.firstLimit = o.Limit
 		o.firstTrigger = o.Trigger
 	}
+	if len(s.bids) > 0 && next.Trigger > s.bids[0].Price && form.Has("trigger_price") {
+		o.AmendedToSell = true
+	}
 	o.Volume = max(next.Volume, o.Executed)
 	o.Limit = next.Limit
 	o.Trigger = next.Trigger

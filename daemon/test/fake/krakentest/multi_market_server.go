@@ -21,11 +21,17 @@ func (e Exchange) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	form, _ := url.ParseQuery(cmp.Or(string(body), r.URL.RawQuery))
 	asset, _, _ := strings.Cut(form.Get("asset"), ",")
 	i := slices.IndexFunc(e, func(s *Server) bool {
-		return slices.Contains([]string{"", s.options.Key}, r.Header.Get("API-Key")) &&
+		amendsElsewhere := strings.HasSuffix(r.URL.Path, "/AmendOrder") && !s.hasOrder(form.Get("cl_ord_id"))
+		return !amendsElsewhere && slices.Contains([]string{"", s.options.Key}, r.Header.Get("API-Key")) &&
 			slices.Contains([]string{"", s.options.Pair, s.alternateName()}, form.Get("pair")) &&
 			slices.Contains([]string{"", shortName(s.options.Base)}, shortName(asset))
 	})
 	e[max(i, 0)].ServeHTTP(w, r)
+}
+
+// hasOrder reports whether the order with that client order ID is in the server's pair, or in none.
+func (s *Server) hasOrder(id string) bool {
+	return !slices.ContainsFunc(s.Orders(), func(o Order) bool { return o.ClientID == id && o.Pair != s.options.Pair })
 }
 
 // join adds a new server to an account.
