@@ -65,9 +65,11 @@ func (b *books) add(manual bool, o order) {
 
 type order struct {
 	submission
-	open      bool
-	qty, cost fixed.Value
-	total     core.Fill // without a price
+	open bool
+	// goodTillCancelled is set only at Binance, where a stop can become such a limit order.
+	goodTillCancelled bool
+	qty, cost         fixed.Value
+	total             core.Fill // without a price
 	// limit and trigger are 0 on paper, and gas elsewhere.
 	limit, trigger, gas fixed.Value
 }
@@ -297,6 +299,7 @@ func (x binance) books() (b books) {
 			b.add(o.Manual, order{
 				submission: submission{id: o.PlacedAs, side: core.Side(strings.ToLower(o.Side)), stop: o.Trigger > 0},
 				open:       o.Open(), qty: o.Qty, cost: o.Cost, limit: o.Price, trigger: o.Trigger,
+				goodTillCancelled: o.TimeInForce == "GTC",
 				total: core.Fill{
 					Qty:      o.Executed,
 					Fee:      fees["USDT"],

@@ -38,7 +38,7 @@ func TestTrailingStopIsNeverAbsentLong(t *testing.T) {
 			w.guard.longest = 0
 			for move := range 100 {
 				before := w.exchange.books().open()[0]
-				w.move(150)
+				w.price = scale(w.price, 120) / cent * cent
 				w.pass(6 * time.Second)
 				open := w.exchange.books().open()
 				if len(open) != 1 || open[0].id != before.id || open[0].trigger <= before.trigger {
@@ -62,11 +62,10 @@ func TestBuyThatWasGivenUpIsBookedAndSold(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := must(parse("binance 1m stop notify " + c.events))
-			// The late buy breaks these by itself.
 			prepare := func(w *world) {
 				w.guard.misreports = true
-				w.dropInvariant(sellsForACause)
-				w.dropInvariant("holds one position at most")
+				w.after(5*time.Minute, func() { w.allowSale("a late buy", time.Minute) })
+				w.dropInvariant("holds one position at most") // The exchange breaks it.
 			}
 			r := runPrepared(t, s, s.command(), traceOutput(), prepare, func(w *world) {
 				told := slices.Contains(w.owner.events, "sold:"+string(reason.LateBuy))
