@@ -38,6 +38,17 @@
 //
 // Begin reading at TestSimulation, and then at world.play, which runs one script.
 //
+// # An order at all times
+//
+// In every run at an exchange, a position may lack an order that would sell it in a fall for at most
+// three seconds. guard_invariant_test.go has the exceptions, and -v prints how often each applied. In
+// a sixth of the seeds above, the exchange may treat a change of the stop otherwise than we assume.
+//
+// TestGuard draws one step of a trade: the buy, a move of the stop, a flat, a gap or a partial exit.
+// Its families say what goes wrong in that step. A decided exit may take ten seconds.
+//
+//	go test ./daemon/test/simulation -v -run 'Guard$' -guard 'one share' -seeds 0-500 -timeout 1h
+//
 // # Falls
 //
 // A seed also draws a fall: a slide or a gap, with overloads, a lagging quote and hostile levels of
@@ -74,10 +85,10 @@
 // On two other days of five, another program and another market's agent use the account. Each has a
 // resting stop order, and cancels one more at every event. The program's order IDs are UUIDs.
 //
-// Some events meet a move of the trailing stop, or an exit. The exchange then refuses stops, frees
-// the coins late, fails the new stop once, or ignores a cancel. By its books, the coins may lack a
-// stop for a second, a few more if they are not free, and 36 after a server error. The test prints
-// how often each event met its swap.
+// Some events meet a move of the trailing stop, or an exit. The exchange then fails one change. Or it
+// rejects changes, and refuses stops, frees the coins late, or ignores a cancel. By its books, the
+// coins may lack a stop for a second, and a few more if they are not free. The test prints how often
+// each event met its request.
 //
 // Sizes and prices must agree too, unless an event puts a trade off until the price has changed, or
 // the owner sells. Two things are allowed: a sale that is held up has a message of its own, and a

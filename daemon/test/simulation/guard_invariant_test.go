@@ -61,8 +61,8 @@ type guardMeter struct {
 	since, judgedSince time.Time
 	// exception is the first one that applied to the present gap, or "".
 	exception guardException
-	// longest is the longest gap so far, whatever excused it.
-	longest time.Duration
+	// longest is the longest gap so far, whatever excused it. longestJudged leaves out what was excused.
+	longest, longestJudged time.Duration
 	// excused holds the exceptions that a gap has needed.
 	excused []guardException
 }
@@ -87,6 +87,7 @@ func (m *guardMeter) note(unguarded bool, exception guardException) error {
 	gap := time.Since(m.since)
 	judged := time.Since(m.judgedSince)
 	m.longest = max(m.longest, gap)
+	m.longestJudged = max(m.longestJudged, judged)
 	if !unguarded {
 		m.since = time.Time{}
 	}
