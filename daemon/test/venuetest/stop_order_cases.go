@@ -175,6 +175,9 @@ func (v *Venue) recover(ended, gap bool) {
 	wait := v.Wait
 	v.Wait = func() { v.Idle(15 * time.Second); wait() }
 	v.Tick(1)
+	v.Until("the end of a buy that was never sent", 6, func() bool { // It stays open for 90 s after its expiry.
+		return v.Holding() || v.State().Open == nil
+	})
 	v.Until("a protected or flat position", 4, func() bool { return v.Resolved() && (v.Flat() || v.Protected()) })
 	v.Lease.Command.Flatten = true
 	v.Until("a flat position", 4, func() bool { return v.Resolved() && v.Flat() })

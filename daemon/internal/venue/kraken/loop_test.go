@@ -277,7 +277,7 @@ func TestOrderIsNeitherSentTwiceNorLost(t *testing.T) {
 					if restart {
 						d.Restart()
 					}
-					d.Until("the order's status", 12, func() bool { return d.State().Open == nil })
+					d.Until("the order's status", lostBuyTicks, func() bool { return d.State().Open == nil })
 					d.Until("a flat position", 12, d.Flat)
 					before := len(d.server.Orders())
 					if test.reason.AlwaysManual() {

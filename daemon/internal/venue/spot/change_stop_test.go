@@ -169,6 +169,16 @@ func TestSaleByAChangeIsBookedOnce(t *testing.T) {
 	}
 }
 
+func TestRejectedSaleIsNotTriedAgainBeforeTheNextSwap(t *testing.T) {
+	x := newExchange(t)
+	stop := selling(x.rest(), "2000")
+	x.fails["Change"] = rejected
+	x.fails["Validate"] = unclear
+	x.cancel(stop, core.Pending)
+	x.cancel(stop, core.Pending)
+	x.called("Change Validate Find Validate Find")
+}
+
 func TestChangeThatOnlyCancelsIsOurOwnCancel(t *testing.T) {
 	x := newExchange(t)
 	stop := moved(x.rest())
@@ -177,29 +187,28 @@ func TestChangeThatOnlyCancelsIsOurOwnCancel(t *testing.T) {
 	x.called("Change")
 }
 
-func TestCancelledOrderMayBeAPredecessorOnlyWhereAChangeReplaces(t *testing.T) {
+func TestCancelledOrderMayBeAPredecessor(t *testing.T) {
 	for name, c := range map[string]struct {
-		replaces bool
+		replaced spot.Replacement
 		change   *spot.Error
-		// ref and sold describe the cancelled order. The first stop has the Ref 7, and its successor 8.
-		ref, sold string
-		want      core.Result
+		// ref is that of the cancelled order. The first stop has 7, and its successor 8.
+		ref  string
+		want core.Result
 	}{
-		"the first order after a change":    {true, nil, "7", "0", core.Ambiguous},
-		"the successor":                     {true, nil, "8", "0", core.Cancelled},
-		"any order after an unclear change": {true, unclear, "7", "0", core.Ambiguous},
-		"an order with a fill":              {true, unclear, "7", "0.04", core.Partial},
-		"an order that is changed in place": {false, unclear, "7", "0", core.Cancelled},
+		"the first order after a change":    {spot.MayBeReplaced, nil, "7", core.Ambiguous},
+		"the successor":                     {spot.MayBeReplaced, nil, "8", core.Cancelled},
+		"a successor that was replaced":     {spot.WasReplaced, nil, "8", core.Ambiguous},
+		"any order after an unclear change": {spot.MayBeReplaced, unclear, "7", core.Ambiguous},
+		"an order that is changed in place": {spot.NotReplaced, unclear, "7", core.Cancelled},
 	} {
 		instant(t, name, func(x *exchange) {
-			x.replaces = c.replaces
-			x.restart()
 			stop := x.rest()
 			x.fails["Change"] = c.change
 			x.changed = &spot.OrderReport{Ref: "8", State: spot.Open, Qty: "0.1", Executed: "0"}
 			x.cancel(moved(stop), core.Pending)
-			x.show(spot.Closed, c.sold)
+			x.show(spot.Closed, "0")
 			x.report.Ref = c.ref
+			x.report.Replaced = c.replaced
 			x.query(9*time.Second, stop, c.want)
 		})
 	}
