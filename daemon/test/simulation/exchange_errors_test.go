@@ -153,6 +153,9 @@ func (s tradeStep) expectHarmless(t *testing.T, setUp, class string, r refusal, 
 		x.exchange = w.exchange
 		w.exchange = x
 		x.refused = func() {
+			if slices.Contains([]int{403, 418, 429}, r.status) { // The client must pause.
+				w.guard.refusedAt = time.Now()
+			}
 			if duplicate || triggers {
 				w.allowSale("the exchange's response", time.Hour)
 			}

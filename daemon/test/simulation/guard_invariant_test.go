@@ -59,7 +59,7 @@ type guardMeter struct {
 	// since is when the present gap began, and judgedSince when an exception last applied to it. Both are zero
 	// outside a gap.
 	since, judgedSince time.Time
-	// exception is the first one that applied to the present gap, or "".
+	// exception is the last one that applied to the present gap, or "".
 	exception guardException
 	// longest is the longest gap so far, whatever excused it. longestJudged leaves out what was excused.
 	longest, longestJudged time.Duration
@@ -80,8 +80,6 @@ func (m *guardMeter) note(unguarded bool, exception guardException) error {
 	}
 	if exception != "" && unguarded {
 		m.judgedSince = time.Now()
-	}
-	if m.exception == "" {
 		m.exception = exception
 	}
 	gap := time.Since(m.since)
@@ -101,15 +99,35 @@ func (m *guardMeter) note(unguarded bool, exception guardException) error {
 		longestUnguarded, judged.Round(time.Second/10))
 }
 
+// guardRemoval remembers who has ended the order that guarded the coins of one market.
+type guardRemoval struct {
+	// rested is true if an order was open at the last look.
+	rested bool
+	// cause is an exception that lasts until the present gap ends, or "".
+	cause guardException
+}
+
+// follow takes the present state. byDaemon is true right after the exchange has served an order or a cancel.
+func (r *guardRemoval) follow(rests, unguarded, byDaemon bool) {
+	switch removed := r.rested && !rests; {
+	case !unguarded:
+		r.cause = ""
+	case removed && byDaemon:
+		r.cause = swapped
+	case removed:
+		r.cause = removedByOwner
+	}
+	r.rested = rests
+}
+
 // guardEvidence is what a world knows of the causes of a gap.
 type guardEvidence struct {
 	guardMeter
-	// cause is an exception that lasts until the present gap ends, or "".
-	cause guardException
-	// wanted is true if the manifest asks for an exchange stop.
-	wanted bool
-	// rested is true if an order was open at the last look, and selling if a change has made it the sale.
-	rested, selling bool
+	guardRemoval
+	// wanted is true if the manifest asks for an exchange stop, and selling if a change has made that the sale.
+	wanted, selling bool
+	// hiddenAt is when the exchange last refused every query.
+	hiddenAt time.Time
 	// refusedAt is when the exchange last refused every order, and doubtAt when the ledger last may have lacked one.
 	refusedAt, doubtAt time.Time
 	// lag is how far the exchange's lists are behind. misreports is set if a test falsifies its responses.
@@ -139,15 +157,7 @@ func (w *world) noteGuard(b books, served *submission) {
 	if served != nil && served.change && len(open) > 0 {
 		g.selling = !open[0].stop
 	}
-	switch removed := g.rested && len(open) == 0; {
-	case !unguarded:
-		g.cause = ""
-	case removed && served != nil:
-		g.cause = swapped
-	case removed:
-		g.cause = removedByOwner
-	}
-	g.rested = len(open) > 0
+	g.follow(len(open) > 0, unguarded, served != nil)
 	g.selling = g.selling && g.rested
 	w.fail(keepsAnOrder, g.note(unguarded, w.guardException(b)))
 }
@@ -162,6 +172,9 @@ func (w *world) guardException(b books) guardException {
 	}
 	if p == nil && g.doubtAt.After(time.Now().Add(-exitTime)) || w.awaitsRestore() {
 		g.doubtAt = time.Now()
+	}
+	if w.during(noQueries) || w.during(busy("query")) {
+		g.hiddenAt = time.Now()
 	}
 	halted := w.halted || w.cluster.commands.Halt != "" || w.during(diskBroken)
 	slow := w.delays.longest(privateCalls, publicCalls, priceSources, handshakes, diskWrites, apiServer) > 0
@@ -178,7 +191,7 @@ func (w *world) guardException(b books) guardException {
 		return slowResponses
 	case g.rested && (!g.selling || w.exitBlocked()):
 		return bidBelowTheStop
-	case g.misreports, (g.lag > 0 || w.during(noQueries) || w.during(busy("query"))) && b.lastIsBuy():
+	case g.misreports, (g.lag > 0 || time.Since(g.hiddenAt) < refusalTail) && b.lastIsBuy():
 		return hiddenOrder
 	}
 	return ""

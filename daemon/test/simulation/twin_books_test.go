@@ -64,6 +64,7 @@ type twinMarket struct {
 	// adopted is set if the export has sold more than the agent's orders.
 	adopted bool
 	guard   guardMeter
+	removal guardRemoval
 }
 
 func (m *twinMarket) owners() fixed.Value { return fixed.Value(m.own.Load()) }

@@ -227,7 +227,7 @@ func (w *twin) play() {
 		if at%(2*time.Second) == 0 { // a stream may be silent for three seconds
 			w.quote()
 			w.book()
-			w.noteGuards()
+			w.noteGuards(false)
 		}
 		for _, a := range w.acts {
 			if a.at == at {

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -114,16 +115,18 @@ func (w *twin) serveExchange(rw http.ResponseWriter, r *http.Request, body []byt
 	case disrupted && w.hits(s, r, body):
 		respond(s.disruption)
 	default:
+		if sent != nil {
+			w.noteGuards(false)
+			defer w.noteGuards(true)
+		}
 		w.exchange.ServeHTTP(rw, r)
 		w.timeStopGaps()
-		if sent != nil {
-			w.noteGuards()
-		}
 	}
 }
 
-// noteGuards judges whether each position has an order: see guard_invariant_test.go.
-func (w *twin) noteGuards() {
+// noteGuards judges whether each position has an order: see guard_invariant_test.go. byDaemon is true right after
+// the exchange has served an order or a cancel.
+func (w *twin) noteGuards(byDaemon bool) {
 	i := w.incidentAt(dayTime())
 	_, swapping := w.swapSpell()
 	var exception guardException
@@ -137,15 +140,14 @@ func (w *twin) noteGuards() {
 		price := scale(w.price(n, dayTime()), w.premiumBps)
 		open := market.books().open()
 		guarded := slices.ContainsFunc(open, func(o order) bool { return o.limit <= price })
-		own := exception
-		switch {
-		case market.cancelled:
-			own = removedByOwner
-		case len(open) > 0 && open[0].stop:
+		unguarded := market.holds() && !guarded
+		w.mu.Lock()
+		market.removal.follow(len(open) > 0, unguarded, byDaemon)
+		own := cmp.Or(market.removal.cause, exception)
+		if len(open) > 0 && open[0].stop {
 			own = bidBelowTheStop
 		}
-		w.mu.Lock()
-		err := market.guard.note(market.holds() && !guarded, own)
+		err := market.guard.note(unguarded, own)
 		w.mu.Unlock()
 		if err != nil {
 			w.find(longStopGaps, dayTime(), "%s: %v", market.coin, err)

@@ -18,8 +18,18 @@ import (
 // The list of orders comes first, unless the ledger was written within recentLedger. So young a ledger is no
 // old copy, and Kraken's rate limit has little room just after a trade.
 
-// recentLedger is the age up to which a ledger's coins are guarded before the list of orders is read.
-const recentLedger = 2 * time.Minute
+const (
+	// recentLedger is the age up to which a ledger's coins are guarded before the list of orders is read.
+	recentLedger = 2 * time.Minute
+	// guardFirstTime is for how long after a start the search for the fallback exit gives way to that rule.
+	guardFirstTime = 3 * time.Second
+)
+
+// earlyGuardIsNext reports whether the rule has yet to read the balances. A search for the fallback exit could
+// use up the rate limit first.
+func (e *Executor) earlyGuardIsNext() bool {
+	return e.Clock.Boot() < e.startup.guardFirstUntil && e.MayGuardEarly()
+}
 
 // MayGuardEarly reports whether an execution step may have work, although startup reconciliation has not ended.
 func (e *Executor) MayGuardEarly() bool {
@@ -39,6 +49,7 @@ func (e *Executor) guardsEarly(o *core.StepObservation) bool {
 		defer cancel()
 		o.Account = new(e.Venue.Account(ctx))
 	}
+	e.startup.guardFirstUntil = 0
 	a := o.Account
 	qty := e.State.Position.Qty
 	return a.Err == "" && !a.Assumed && a.Base >= e.State.Covered.Surplus+qty-qty/50
