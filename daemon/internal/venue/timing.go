@@ -24,6 +24,8 @@ const (
 	ListsLag = 10 * time.Second
 	// FreeLag is how long an exchange may keep the coins of a cancelled order on hold.
 	FreeLag = 30 * time.Second
+	// SweepTime is for how long the ID of a repeated stop is cancelled after the stop has ended.
+	SweepTime = 3 * time.Minute
 	// MaxSkew is the tolerated skew between a venue's clock and ours. An order that expired longer ago
 	// than this can no longer execute.
 	MaxSkew = 2 * time.Second

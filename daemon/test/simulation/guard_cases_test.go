@@ -55,9 +55,13 @@ func TestTrailingStopIsNeverAbsentLong(t *testing.T) {
 
 func TestBuyThatWasGivenUpIsBookedAndSold(t *testing.T) {
 	for name, c := range map[string]struct{ events, fills string }{
-		"while flat":            {"onelong: nodeadline late=order/5m wait=20s pause wait=6m", "buy sell"},
-		"with other coins":      {"onelong foreign: nodeadline late=order/5m wait=20s pause wait=6m", "buy sell"},
-		"after a restart":       {"onelong: nodeadline late=order/5m wait=20s pause wait=3m restart wait=3m", "buy sell"},
+		"while flat":       {"onelong: nodeadline late=order/5m wait=20s pause wait=6m", "buy sell"},
+		"with other coins": {"onelong foreign: nodeadline late=order/5m wait=20s pause wait=6m", "buy sell"},
+		"after a restart":  {"onelong: nodeadline late=order/5m wait=20s pause wait=3m restart wait=3m", "buy sell"},
+		"beside a lost buy": {
+			"onelong foreign: nodeadline late=order/5m lostrequest=order lostrequest=order wait=5m pause wait=1m",
+			"buy sell",
+		},
 		"beside a new position": {"onelong foreign: nodeadline late=order/5m wait=4m pause wait=2m", "buy buy sell"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -99,6 +103,44 @@ func TestLateCopyOfAStopIsCancelled(t *testing.T) {
 	})
 	if r.failure != nil {
 		t.Errorf("%s\n%s", r.failure, s.command())
+	}
+}
+
+// TestGuardRegressions runs the scripts of faults. Each must end sold, or with one stop.
+func TestGuardRegressions(t *testing.T) {
+	const holds = " 5s stop foreign trailing: hold want=keep wait=20s "
+	for name, c := range map[string]struct {
+		script string
+		sold   bool
+	}{
+		"a failed change waits for no status": {
+			"binance" + holds + "noqueries=90s limited=order want=flat wait=25s", true,
+		},
+		"the same at Kraken": {"kraken" + holds + "noqueries=90s busy=order/6s want=flat wait=15s", true},
+		"the lists hide a successor for long": {
+			"binance" + holds + "changes=keepid wait=60s lag=30s rise=150 wait=130s", false,
+		},
+		"a late move cancels a triggered stop": {
+			"binance" + holds + "late=order/4s rise=150 wait=6s gap=700 wait=12s", true,
+		},
+		"a lost response hides a rejected successor": {
+			"binance" + holds + "changes=newid lostreply=order want=flat wait=9s", true,
+		},
+		"a late copy arrives after a restart": {
+			"binance" + holds + "nodeadline late=order/40s usercancel wait=10s want=flat wait=12s restart wait=50s",
+			true,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			playScript(t, c.script, func(w *world) {
+				open := w.exchange.books().open()
+				if w.holding() == c.sold || (len(open) == 0) != c.sold {
+					t.Errorf("expected sold=%t, found %s coins and the orders %+v", c.sold, w.position(), open)
+				}
+				clear(w.until)
+				w.pass(30 * time.Second)
+			})
+		})
 	}
 }
 

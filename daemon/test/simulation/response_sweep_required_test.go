@@ -4,7 +4,8 @@ package simulation
 // cost a buy, or do another of countedHarms. Any other member can be missing, or have any value.
 var needed = map[string]map[string]string{
 	"kraken": {
-		"AddOrder": `.error .result`,
+		"AddOrder":   `.error .result`,
+		"AmendOrder": `.error`,
 		"AssetPairs": `
 			.error .result .result.XETHZUSD .result.XETHZUSD.base .result.XETHZUSD.lot_decimals
 			.result.XETHZUSD.quote .result.XETHZUSD.status`,

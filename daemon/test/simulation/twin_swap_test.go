@@ -127,6 +127,9 @@ func (w *twin) serveExchange(rw http.ResponseWriter, r *http.Request, body []byt
 // noteGuards judges whether each position has an order: see guard_invariant_test.go. byDaemon is true right after
 // the exchange has served an order or a cancel.
 func (w *twin) noteGuards(byDaemon bool) {
+	if w.venue == chainVenue {
+		return
+	}
 	i := w.incidentAt(dayTime())
 	_, swapping := w.swapSpell()
 	var exception guardException

@@ -40,11 +40,53 @@ type lateOrders struct {
 	hasSurplus bool
 	// asks is how often the exchange is still asked for the lost buys.
 	asks int
+	// found is set while a lost buy is known to have filled, and is not booked yet.
+	found bool
+	// listUntil is until when the open orders are searched for copies that an earlier process has sent.
+	listUntil time.Duration
 }
 
 // awaitsLostBuy reports whether a buy that the exchange does not know stays open nevertheless.
 func (e *Executor) awaitsLostBuy(open *core.Intent) bool {
-	return open.Side == core.Buy && e.isExchange() && -e.inFlightFor(open) < lostBuyPatience
+	return open.Side == core.Buy && e.isExchange() && !e.late.found && -e.inFlightFor(open) < lostBuyPatience
+}
+
+// explainsWithLostBuy reports whether an earlier lost buy has filled, while the open buy has no trace. The open
+// buy is then given up at once, because only one order can be open, and those coins have no stop.
+func (e *Executor) explainsWithLostBuy(ctx context.Context, a core.Account) bool {
+	if !e.late.hasSurplus && a.Err == "" {
+		e.late.surplus = e.State.Covered.Surplus
+		e.late.hasSurplus = true
+	}
+	e.noteGrowth(a, e.State.Open.Qty)
+	e.findLostBuy(ctx)
+	return e.late.found
+}
+
+// expectCopies takes the time of the ledger's last outcome at a start. If that is recent, a copy of a stop that has
+// ended may still arrive.
+func (e *Executor) expectCopies(settledMS int64) {
+	if age := -e.Clock.Machine().Until(settledMS); e.State.Covered.Surplus > 0 && 0 <= age && age < venue.SweepTime {
+		e.late.listUntil = e.Clock.Boot() + venue.SweepTime - age
+	}
+}
+
+// listsCopies reports whether a sweep must look for such a copy. A holder leaves the rate limit to its exit.
+func (e *Executor) listsCopies() bool {
+	return e.Params.ChangesStop && !e.Exposed() && e.late.sweptAt < e.late.listUntil
+}
+
+// cancelCopies cancels what may be left of the stops that have ended.
+func (e *Executor) cancelCopies(ctx context.Context, v venue.CopyCanceller) {
+	if lister, lists := e.listsOpenOrders(); lists && e.listsCopies() {
+		open, _ := lister.OpenOrders(ctx) // After a failure, the next sweep lists again.
+		for _, o := range open {
+			if o.Stop && e.OrderEnded(o.ID) {
+				v.ExpectCopy(o.ID)
+			}
+		}
+	}
+	v.CancelCopies(ctx, e.openID())
 }
 
 // lostBuys returns the lost buys that have expired within that age.
@@ -68,7 +110,7 @@ func (e *Executor) SweepAt() (time.Duration, bool) {
 	switch {
 	case !repeats:
 		return 0, false
-	case v.HasCopies(e.openID()), len(e.lostBuys(time.Hour)) > 0, e.late.asks > 0:
+	case v.HasCopies(e.openID()), e.listsCopies(), len(e.lostBuys(time.Hour)) > 0, e.late.asks > 0:
 		return e.late.sweptAt + sweepPause, true
 	}
 	return e.late.sweptAt + rareSweepPause, len(e.lostBuys(lostBuyAge)) > 0
@@ -84,30 +126,45 @@ func (e *Executor) Sweep(ctx context.Context) (recorded bool, err error) {
 	ctx, cancel := e.SeriesIfSlow(ctx, min(salesTimeout, e.readTimeout()))
 	defer cancel()
 	if v, repeats := e.Venue.(venue.CopyCanceller); repeats {
-		v.CancelCopies(ctx, e.openID())
+		e.cancelCopies(ctx, v)
 	}
 	lost := e.lostBuys(lostBuyAge)
 	if len(lost) == 0 {
 		e.late.asks = 0
+		e.late.hasSurplus = false
 		return false, nil
 	}
 	e.noteGrowth(e.Venue.Account(ctx), lost[0].Qty)
-	if e.late.asks == 0 || e.Clock.Boot() < e.late.askAt {
+	buy, status := e.findLostBuy(ctx)
+	if buy == nil {
 		return false, nil
 	}
+	e.late.found = false
+	return true, e.bookLostBuy(*buy, status) //nolint:contextcheck // an order has a deadline of its own
+}
+
+// findLostBuy asks the exchange for the lost buys, if that is due. It returns one that has filled, or nil.
+func (e *Executor) findLostBuy(ctx context.Context) (*core.LostBuy, venue.OrderStatus) {
+	late := &e.late
+	if late.asks == 0 || e.Clock.Boot() < late.askAt {
+		return nil, venue.OrderStatus{}
+	}
+	late.found = false
 	conclusive := true
-	for _, buy := range slices.Backward(lost) {
+	for _, buy := range slices.Backward(e.lostBuys(lostBuyAge)) {
 		status := e.Venue.Query(ctx, venue.Order{ID: buy.ID, Action: buy.Action})
 		if status.Result.Final() && len(status.Fills) > 0 {
-			return true, e.bookLostBuy(buy, status) //nolint:contextcheck // an order has a deadline of its own
+			late.found = true
+			late.sweptAt = 0
+			return &buy, status
 		}
 		conclusive = conclusive && status.Result.Final()
 	}
 	if conclusive {
-		e.late.asks--
-		e.late.askAt = e.Clock.Boot() + askPause
+		late.asks--
+		late.askAt = e.Clock.Boot() + askPause
 	}
-	return false, nil
+	return nil, venue.OrderStatus{}
 }
 
 // noteGrowth has the exchange asked for the lost buys if the account has gained a part of qty. A new process

@@ -221,6 +221,7 @@ func (e *Executor) checkWithVenue(order *core.Intent, fills []core.Fill) error {
 	ctx, cancel := e.SeriesIfSlow(context.Background(), e.orderTimeout())
 	defer cancel()
 	sent := venue.OrderOf(order)
+	sent.OtherCoins = e.State.Covered.Surplus
 	if status := e.Venue.Query(ctx, sent); status.Result != core.Ambiguous && status.Result != core.NotFound {
 		out := core.Outcome{Intent: order.Seq, ID: order.ID, Side: order.Side}
 		if _, unusable := e.completeOutcome(&out, sent, status); unusable == nil {

@@ -39,8 +39,6 @@ const (
 	blindQueries = 2
 	// copyLife is the time to live of a copy or a move at a quick exchange.
 	copyLife = 5 * time.Second
-	// sweepTime is for how long the ID of a repeated stop is cancelled after the stop has ended.
-	sweepTime = 3 * time.Minute
 )
 
 // copyLog is what the Venue remembers of a stop that was repeated on an account with other coins.
@@ -212,6 +210,9 @@ func (v *Venue) copyMayArrive(id string) bool {
 	return v.driver.ServerTime().Before(v.copies[id].until)
 }
 
+// ExpectCopy implements venue.CopyCanceller.
+func (v *Venue) ExpectCopy(id string) { v.copies[id] = copyLog{} }
+
 // HasCopies implements venue.CopyCanceller.
 func (v *Venue) HasCopies(open string) bool {
 	_, ofOpenStop := v.copies[open]
@@ -226,7 +227,7 @@ func (v *Venue) CancelCopies(ctx context.Context, open string) {
 			continue
 		case c.endedAt.IsZero():
 			v.copies[id] = copyLog{endedAt: v.now()}
-		case !venue.Within(v.now(), c.endedAt, sweepTime):
+		case !venue.Within(v.now(), c.endedAt, venue.SweepTime):
 			delete(v.copies, id)
 		}
 		if v.checkKey(ctx) == nil {
