@@ -19,7 +19,8 @@ import (
 //   - A sale that rests for saleRestMS although the bid meets its limit is swapped for a plain sell.
 //   - A stop that the venue has not confirmed is left alone, because the venue repeats it.
 //   - A stop is still swapped for a partial exit, if someone has edited it, if its quantity is not the
-//     position's, and if the venue rejects the change.
+//     position's, and if the venue rejects the change. So it is for an exit while the owner may have
+//     sold the position: see reconcile_sale_after_cancel.go.
 //   - Terms that the venue shows at a start, and that the ledger lacks, have the reason Recovered: see
 //     reconcile_unrecorded_sell.go.
 
@@ -66,6 +67,13 @@ func (s *State) pricesKeepSale(p *Params, r Reading, flatten bool) reason.Code {
 	return ""
 }
 
+// ownerMayHaveSold reports whether a sale of the owner's would count as the position's at the Unix time ms. The
+// daemon looks for such a sale between the cancel of its stop and its own sell, and a change has no such moment.
+func (s *State) ownerMayHaveSold(ms int64) bool {
+	c := &s.Position.Cancel
+	return c.MS != 0 && ms <= c.LastMS+SaleWindowMS
+}
+
 // changeStop marks the exchange stop as PendingCancel, and returns its ID. It also returns the terms
 // that the order gets in place of a cancel, or nil if it must be swapped. expires is the deadline of
 // that request, in Unix milliseconds.
@@ -74,6 +82,7 @@ func (s *State) changeStop(p *Params, r Reading, flatten bool, expires int64) (i
 	case !p.ChangesStop, s.StopEdited(), s.Open.Qty != s.Position.Qty:
 	case s.Exit == "" && p.stopTrigger(s) > 0:
 		next = p.stopOrder(s)
+	case s.ownerMayHaveSold(r.MS):
 	case s.Exit != "" && (!s.SaleRests() || s.saleHasMissed(p, r, flatten)):
 		next = s.saleTerms(p, r, flatten)
 	}

@@ -67,6 +67,9 @@ func TestStopIsChangedUnlessItMustBeSwapped(t *testing.T) {
 		{"it is for less", []func(*world){exit, func(w *world) { w.state.Open.Qty-- }}, "swap"},
 		{"stops are turned off", []func(*world){func(w *world) { w.params.StopStepBps = 0 }}, "swap"},
 		{"the coins are sold", []func(*world){func(w *world) { w.state.Position = core.Position{} }}, "swap"},
+		{"the owner may have sold", []func(*world){exit, cancelledAgo(core.SaleWindowMS / 2)}, "swap"},
+		{"that is too long ago", []func(*world){exit, cancelledAgo(core.SaleWindowMS + 1)}, "sell at 99.9"},
+		{"that keeps no stop from moving", []func(*world){raise, cancelledAgo(0)}, "move to 99"},
 		{"it is not confirmed", []func(*world){exit, inState(core.StopPendingNew)}, "keep"},
 		{"a change is in flight", []func(*world){exit, inState(core.StopPendingCancel)}, "keep"},
 	} {
@@ -78,6 +81,11 @@ func TestStopIsChangedUnlessItMustBeSwapped(t *testing.T) {
 			t.Errorf("%s: want %q, got %q", c.name, c.want, got)
 		}
 	}
+}
+
+// cancelledAgo notes that the owner has cancelled an earlier stop that many milliseconds ago.
+func cancelledAgo(ms int64) func(*world) {
+	return func(w *world) { w.state.Position.Cancel = core.StopCancel{MS: w.ms - ms, LastMS: w.ms - ms} }
 }
 
 func inState(state core.StopState) func(*world) {

@@ -234,7 +234,7 @@ var problems = map[Code]Row{
 	},
 	ExitPending: {
 		Consequence: notSold,
-		Cause:       "the agent's tries to sell all of it have failed so far",
+		Cause:       "the agent's tries to sell all of it have failed so far, or are not confirmed",
 		Remedy:      `the agent keeps trying. To see what holds up the sale, run the command "why"`,
 		Explains:    []Code{BidBelowFloor},
 		Notify:      Never,

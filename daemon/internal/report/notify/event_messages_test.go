@@ -424,7 +424,7 @@ func TestProblems(t *testing.T) {
 		}}},
 		"a late exit": {{0, unsold, nil},
 			{m, unsold, []string{"The position is not sold yet, because the agent's tries to sell all of it " +
-				"have failed so far. " +
+				"have failed so far, or are not confirmed. " +
 				`The agent keeps trying. To see what holds up the sale, run the command "why".`}}},
 		"an exit below the floor": {{0, lowBid, nil}, {m, lowBid, []string{
 			"The position is not sold yet, because the exchange bids far less than the other price sources show. " +

@@ -100,7 +100,7 @@ func (v *Venue) absent(ctx context.Context, o venue.Order, asked time.Time) venu
 		left = max(left, 0)
 		v.conclusiveAt[o.ID] = v.now().Add(left)
 		return inconclusive(o,
-			fmt.Sprintf("%s, but it may still appear within %v", unlisted, left.Round(time.Second)))
+			fmt.Sprintf("%s, but it may still appear within %v", unlisted, max(left.Round(time.Second), time.Second)))
 	}
 	return venue.OrderStatus{Result: core.NotFound, Reason: "the exchange has no such order"}
 }
