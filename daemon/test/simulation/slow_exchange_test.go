@@ -119,7 +119,8 @@ func TestSlowFlattenLeavesASteepFallToTheStop(t *testing.T) {
 
 // The second trade begins below the price at which the first one's stop was kept. That is no fall.
 func TestSlowFlattenForgetsTheFallOfAnEarlierTrade(t *testing.T) {
-	const first = "changes=none delay=private/before/4s flatten slide=10/60s wait=2m delay=private/before/0s wait=1m release "
+	const first = "changes=none delay=private/before/4s flatten slide=10/60s wait=2m " +
+		"delay=private/before/0s wait=1m release "
 	const second = "want=long wait=2m want=keep delay=private/before/8s wait=1m flatten wait=1m"
 	slowScript{traits: "stop", events: first + second, fills: "buy stop buy sell"}.run(t, "binance")
 }

@@ -14,13 +14,13 @@ import (
 
 // The errors of a scripted request.
 var (
-	unclear      = &spot.Error{Text: "status 502"}
-	undocumented = &spot.Error{Kind: spot.Undocumented, Text: "an undocumented error"}
-	rejected     = &spot.Error{Kind: spot.Rejected, Text: "rejected"}
-	limited      = &spot.Error{Kind: spot.TryLater, Limited: true, Text: "rate limited"}
-	gone         = &spot.Error{Kind: spot.Gone, Text: "unknown order"}
-	duplicate    = &spot.Error{Replay: true, Text: "duplicate"}
-	wouldTrigger = &spot.Error{Kind: spot.WouldTrigger, Text: "would trigger"}
+	unclear         = &spot.Error{Text: "status 502"}
+	undocumented    = &spot.Error{Kind: spot.Undocumented, Text: "an undocumented error"}
+	rejected        = &spot.Error{Kind: spot.Rejected, Text: "rejected"}
+	limited         = &spot.Error{Kind: spot.TryLater, Limited: true, Text: "rate limited"}
+	gone            = &spot.Error{Kind: spot.Gone, Text: "unknown order"}
+	duplicate       = &spot.Error{Replay: true, Text: "duplicate"}
+	errWouldTrigger = &spot.Error{Kind: spot.WouldTrigger, Text: "would trigger"}
 )
 
 // script holds the results of one method's next calls.
