@@ -22,6 +22,7 @@ type overloaded struct {
 
 func (*overloaded) Latency() httpx.Latency               { return httpx.Latency{} }
 func (*overloaded) HasCopies(string) bool                { return false }
+func (*overloaded) ExpectCopy(string)                    {}
 func (*overloaded) CancelCopies(context.Context, string) {}
 
 func (m *overloaded) Do(ctx context.Context, o venue.Order) venue.OrderStatus {

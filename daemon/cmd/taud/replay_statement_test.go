@@ -170,8 +170,8 @@ func TestReplayJudgesAClaimOfAnotherVersion(t *testing.T) {
 		version, gain, code int
 		want                string
 	}{
-		{25, 0, exitGood, "passed: … 2 records were not replayed. The agent was rolled back to an earlier release."},
-		{25, 500, exitWrong, "fails the audit: books.cash: expected 899.9, found 1399.9"},
+		{26, 0, exitGood, "passed: … 2 records were not replayed. The agent was rolled back to an earlier release."},
+		{26, 500, exitWrong, "fails the audit: books.cash: expected 899.9, found 1399.9"},
 		{23, 0, exitGood, "warning: the logic version decreases further … decisions of 2 records were not replayed."},
 		{22, 0, exitGood, "a rollback; some records have a logic version that was never released."},
 		{22, 500, exitWrong, "fails the audit: books.cash: expected 899.9, found 1399.9"},
