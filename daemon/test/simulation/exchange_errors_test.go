@@ -146,7 +146,9 @@ func (s tradeStep) play(
 
 // expectHarmless gives one request of a class the refusal, and compares the books with want.
 func (s tradeStep) expectHarmless(t *testing.T, setUp, class string, r refusal, want tradeEnd) {
-	duplicate := class == "order" && (strings.Contains(r.body, "not unique") || strings.Contains(r.body, "Duplicate"))
+	// A change adds no order, so no ID can be a duplicate.
+	addsOrder := class == "order" && !strings.HasPrefix(s.name, "moved") && s.name != "exit"
+	duplicate := addsOrder && (strings.Contains(r.body, "not unique") || strings.Contains(r.body, "Duplicate"))
 	triggers := class == "order" && strings.Contains(s.name, "stop") && strings.Contains(r.body, "trigger immediately")
 	x := &refusingExchange{refusal: r, class: class, skip: s.skip}
 	got, quarantines := s.play(t, setUp, func(w *world) {

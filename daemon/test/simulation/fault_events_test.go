@@ -225,6 +225,9 @@ var kinds = append([]kind{
 	{name: "refused", undrawn: true, live: true, apply: func(w *world, class string) {
 		w.requestFaults = append(w.requestFaults, requestFault{name: "refused", class: class})
 	}},
+	{name: "missing", undrawn: true, live: true, apply: func(w *world, class string) {
+		w.requestFaults = append(w.requestFaults, requestFault{name: "missing", class: class})
+	}},
 
 	// The cluster.
 	lasting(noAPI, kind{args: "8s 25s 1m", cluster: true, harmless: true}),

@@ -126,6 +126,11 @@ func TestGuardRegressions(t *testing.T) {
 		"a lost response hides a rejected successor": {
 			"binance" + holds + "changes=newid lostreply=order want=flat wait=9s", true,
 		},
+		"a gateway lacks the change": {"binance" + holds + "missing=order want=flat wait=8s", true},
+		"a gateway lacks the amend":  {"kraken" + holds + "missing=order want=flat wait=8s", true},
+		"lost sells leave a call for the balances": {
+			"kraken 1h stop trailing foreign lowtier: hold wait=30s busy=order/45s wait=4s gap=600 wait=65s", true,
+		},
 		"a late copy arrives after a restart": {
 			"binance" + holds + "nodeadline late=order/40s usercancel wait=10s want=flat wait=12s restart wait=50s",
 			true,

@@ -381,6 +381,9 @@ func runFalls(t *testing.T, draw func(uint64) script, from, to uint64) {
 		case c.exception == "":
 			outcome = "the same"
 		}
+		if c.exception != "" {
+			t.Logf("seed %d: %d bps worse, because %s: %s", seed, c.worseBps, c.exception, s)
+		}
 		counts[outcome]++
 		worst[outcome] = max(worst[outcome], c.worseBps)
 	}

@@ -2,6 +2,7 @@ package kraken
 
 import (
 	"context"
+	"net/http"
 	"net/url"
 	"strings"
 	"time"
@@ -45,8 +46,11 @@ func (d *driver) Change(ctx context.Context, t, present spot.Terms) (*spot.Order
 // amend sends one AmendOrder.
 func (d *driver) amend(ctx context.Context, form url.Values) *spot.Error {
 	f := d.paused(d.client.private(ctx, afterOrder, "AmendOrder", form, new(struct{})))
-	if f != nil && strings.HasPrefix(f.text, nothingToAmend) {
+	switch {
+	case f == nil, strings.HasPrefix(f.text, nothingToAmend):
 		return nil
+	case f.status == http.StatusNotFound: // A gateway lacks the endpoint.
+		return &spot.Error{Kind: spot.Rejected, Text: f.text}
 	}
 	return f.translate()
 }

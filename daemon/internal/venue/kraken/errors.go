@@ -45,6 +45,8 @@ type failure struct {
 	// tooLarge reports that the response exceeded maxResponseBytes, and tooManyOpen that it was the list of
 	// all open orders.
 	tooLarge, tooManyOpen bool
+	// status is the HTTP status if it was not 200, or 0.
+	status int
 	// until is the end of a rate limit on the exchange's clock, if the error names one.
 	until time.Time
 

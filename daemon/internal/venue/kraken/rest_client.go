@@ -216,7 +216,8 @@ func (d *driver) AccessLog() *spot.AccessLog { return &d.client.access }
 func (c *client) send(request *http.Request, form string, into any) *failure {
 	reply, err := c.tap.Send(c.http, request, form)
 	if reply.Status != 0 && reply.Status != http.StatusOK {
-		f := &failure{sent: true, text: fmt.Sprintf("expected status 200, found %d", reply.Status)}
+		f := &failure{sent: true, status: reply.Status}
+		f.text = fmt.Sprintf("expected status 200, found %d", reply.Status)
 		if name := ratelimit.Name(reply.Status, reply.Body); name != "" {
 			f.limited = true
 			f.text = f.text + ": " + name
