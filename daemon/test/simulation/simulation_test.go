@@ -170,6 +170,10 @@ func TestRegressions(t *testing.T) {
 
 		"the report has a fallback exit that the ledger lacks": "binance 10s stop cluster approval: diskkept=2 hold",
 
+		"restarts leave Kraken's counter fuller than its model": "kraken 5s stop signal lowtier: " +
+			"hold wait=20s wait=1m want=long fall=700 release blocklog closed=40s edit=stop100 wait=1s wait=1s " +
+			"closed=40s wait=10s hold slow=order wait=5s",
+
 		"streams, faults and a blocked log hang the run": "binance 10s stop trailing cluster foreign streams: " +
 			"hold wait=1s stream=denied gitops=old drop wait=10s wait=20s fall=350 usercancel killswitch=Pause " +
 			"crash=clean gitops=prune wait=1s diskkept=2 drop wait=3s fall=350 wait=10s stream=late lostreply=query " +

@@ -135,6 +135,7 @@ var (
 
 const (
 	noFunds        = "EOrder:Insufficient funds"
+	counterFull    = "EAPI:Rate limit exceeded"
 	duplicateID    = "EGeneral:Invalid arguments:cl_ord_id not unique"
 	internalError  = "EGeneral:Internal error"
 	invalidNonce   = "EAPI:Invalid nonce"

@@ -126,7 +126,8 @@ func (c *client) allows(cost int, keep reserve) bool { return c.counter.allows(c
 
 // signed calls a signed method once, if the rate limit has room.
 func (c *client) signed(ctx context.Context, keep reserve, method string, form url.Values, into any) *failure {
-	if !c.allows(costOf(method), keep) {
+	inDoubt := c.need == flat && costOf(method) > 0 && c.counter.mayLackRoom(c.now())
+	if inDoubt || !c.allows(costOf(method), keep) {
 		return &failure{noRoom: true, text: errNoRoom.Error()}
 	}
 	current, err := readCredentials(c.url, c.keyFile, c.secretFile)
@@ -165,6 +166,9 @@ func (c *client) signed(ctx context.Context, keep reserve, method string, form u
 	}
 	if f != nil {
 		f.private = true
+	}
+	if f != nil && strings.HasPrefix(f.text, counterFull) {
+		c.counter.noteFull(c.now())
 	}
 	if method == "OpenOrders" && len(form) == 0 && (f == nil || f.tooLarge) {
 		c.access.NoteOpenOrders(c.now(), f != nil)

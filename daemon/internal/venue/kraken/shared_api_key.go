@@ -107,9 +107,9 @@ func (v *Venue) AwaitRoom(ctx context.Context, preflight bool) {
 		return // The reserves alone leave room for one market's own buy.
 	}
 	c.countFile.inherited = c.countFile.inherited && preflight
-	calls := 4
+	calls := buyCost
 	if preflight || v.driver.config.SpendLimit().Daily() { // the first buy also lists the day's buys
-		calls = 6
+		calls = preflightCost
 	}
 	ctx, cancel := context.WithTimeout(ctx, longestAwait)
 	defer cancel()
