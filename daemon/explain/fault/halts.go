@@ -161,14 +161,12 @@ var halts = map[HaltReason]Row{
 	HaltCommitFailed: {
 		Cause:  "the daemon can't write its ledger",
 		Remedy: "repair or enlarge the disk",
-		Help: "If the agent may hold a position, the daemon keeps trying. If it holds none, restart it after the " +
-			"repair.",
+		Help:   retriedAfterFailedWrite,
 	},
 	HaltLedgerPoisoned: {
 		Cause:  "the daemon can't write its ledger",
 		Remedy: "repair or enlarge the disk",
-		Help: "If the agent may hold a position, the daemon keeps trying. If it holds none, restart it after the " +
-			"repair.",
+		Help:   retriedAfterFailedWrite,
 	},
 	HaltOutcomeMismatch: {
 		Cause:  "the exchange's report of an order does not match that order",
@@ -179,3 +177,6 @@ var halts = map[HaltReason]Row{
 		Remedy: "please report this as a bug",
 	},
 }
+
+const retriedAfterFailedWrite = "The daemon tries again every 10 seconds, and continues by itself. See [If the " +
+	"ledger can't be written](../trading/stops.md#if-the-ledger-cant-be-written)."

@@ -105,7 +105,7 @@ func TestReportHasTheWarningsAboutTheSettings(t *testing.T) {
 	}
 }
 
-func TestHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
+func TestHaltForTheDiskIsRetried(t *testing.T) {
 	for _, c := range []struct {
 		reason   fault.HaltReason
 		quantity string
@@ -117,7 +117,9 @@ func TestHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
 		{fault.HaltCommitFailed, "0", true, 1, true},
 		{fault.HaltLedgerUnreadable, "", false, 1, true},
 		{fault.HaltLedgerUnreadable, "", false, 0, false},
-		{fault.HaltLedgerPoisoned, "0", false, 1, false},
+		{fault.HaltLedgerPoisoned, "0", false, 1, true},
+		{fault.HaltCommitFailed, "", false, 0, true},
+		{fault.HaltLedgerUnreadable, "0", false, 1, false},
 		{fault.HaltLedgerDamaged, "2", false, 1, false},
 		{fault.HaltOutcomeMismatch, "2", false, 1, false},
 	} {

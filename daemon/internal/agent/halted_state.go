@@ -56,7 +56,7 @@ const (
 // stayHalted then returns true, and the daemon must start over.
 func stayHalted(ctx context.Context, h halted) (again bool) {
 	h.show()
-	h.Log.Error(errors.New(h.Report.Message), "halted: no tick, no ledger write, no venue call",
+	h.Log.Error(errors.New(h.Report.Message), "halted: no tick and no ledger write",
 		"reason", h.Report.Reason)
 
 	waiting, stop := context.WithCancel(ctx)

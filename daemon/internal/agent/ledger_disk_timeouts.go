@@ -25,6 +25,11 @@ func (b boundedLedger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []b
 	})
 }
 
+// ProbeWrite fails at once while a commit hangs.
+func (b boundedLedger) ProbeWrite() error {
+	return bounded.Run("commit to "+b.dir, b.commitTime, b.Ledger.ProbeWrite)
+}
+
 func (b boundedLedger) Space() (ledger.Space, error) {
 	return bounded.Do("free space of "+b.dir, bounded.FileTime, b.Ledger.Space)
 }

@@ -13,7 +13,8 @@ type resource int
 
 // These are the resources of a run, in the order in which they are closed.
 const (
-	// The resources from here on are closed before a halt, which may last indefinitely.
+	// The resources from here on are closed before a halt, which may last indefinitely. The first two stay
+	// open for loop.Loop.WatchWithoutLedger.
 	priceSources resource = iota
 	priceRequests
 	sourceProbe

@@ -36,18 +36,22 @@ const retryDelay = time.Minute
 // it reopens its ledger.
 const reopenDelay = 10 * time.Second
 
-// retriesHalt reports whether a halt is retried automatically. That is so if the disk failed and
-// the report r does not rule out a position. If no daemon has ever reported, no position is
-// assumed.
+// retriesHalt reports whether a halt is retried automatically. A failed write always is. A ledger that
+// can't be opened is retried after such a halt, or if the report r does not rule out a position. If no
+// daemon has ever reported, no position is assumed, and the cause is probably a wrong permission.
 //
 // The retry is a full restart within the process. So the Lease is acquired again, ledger.Open
 // rewrites the records that a failed sync may have left only in the page cache, and startup
 // reconciliation queries the fallback exit before any other order is submitted.
 func retriesHalt(reason fault.HaltReason, r *v1alpha1.Report) bool {
-	disk := []fault.HaltReason{
-		fault.HaltCommitFailed, fault.HaltLedgerPoisoned, fault.HaltLedgerUnreadable, fault.HaltCommandsUnreadable,
+	switch reason {
+	case fault.HaltCommitFailed, fault.HaltLedgerPoisoned:
+		return true
+	case fault.HaltLedgerUnreadable, fault.HaltCommandsUnreadable:
+		return r.Retrying || r.KnownQuantity() != "0" && (r.Position.Quantity != "" || r.Epoch > 0)
+	default:
+		return false
 	}
-	return slices.Contains(disk, reason) && r.KnownQuantity() != "0" && (r.Position.Quantity != "" || r.Epoch > 0)
 }
 
 // after returns a function that reports whether the pause has elapsed since now.
@@ -105,8 +109,11 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 		d.notifier.Stopped(l, err)
 		d.logUnfinished(l)
 	}
-	d.closers.close(d.log, priceSources, proposalInbox)
-	defer d.closers.close(d.log, ledgerArchive, notifications)
+	if !l.WatchesWithoutLedger() {
+		d.closers.close(d.log, priceSources, priceRequests)
+	}
+	d.closers.close(d.log, sourceProbe, proposalInbox)
+	defer d.closers.close(d.log, priceSources, notifications)
 	switch {
 	case errors.As(err, &halt):
 		return d.halt(ctx, l, halt)
@@ -211,6 +218,8 @@ func (d *daemon) halted(ctx context.Context, l *loop.Loop, halt *loop.HaltError)
 	h := halted{Report: r, Server: d.server, Log: d.log, Leadership: d.leadership, Ordered: ordered}
 	end := v1alpha1.HaltEndsWithRetry
 	switch pod, inCluster := d.platform.(inPod); {
+	case l.WatchesWithoutLedger():
+		h.Released = l.WatchWithoutLedger(ctx, reopenDelay)
 	case r.Retrying:
 		h.Released = after(reopenDelay)
 	case halt.Reason == fault.HaltPanicked:

@@ -119,7 +119,7 @@ type Options struct {
 
 // Run runs the agent until ctx is done. It starts over within the process after the Lease is lost
 // or a halt has ended. Outside a pod, a halt is returned as a *loop.HaltError, with two exceptions.
-// A disk failure while a position may be held is retried: see retriesHalt. A Member that has
+// A disk failure is retried: see retriesHalt. A Member that has
 // panicked or shares its process halts without returning: see supervise.go.
 func Run(ctx context.Context, o Options) error {
 	var retried v1alpha1.Report

@@ -79,14 +79,25 @@ func asHalt(err error) error {
 	return err
 }
 
+// isFailedWrite reports whether err is the halt for a record that could not be written.
+func isFailedWrite(err error) bool {
+	halt, ok := errors.AsType[*HaltError](err)
+	return ok && (halt.Reason == fault.HaltCommitFailed || halt.Reason == fault.HaltLedgerPoisoned)
+}
+
+// haltIsOrdered reports whether the user or the operator has forbidden every order.
+func (l *Loop) haltIsOrdered() bool {
+	return l.control.Halt() != "" || l.Leadership.Commands().Halt != ""
+}
+
 // exitIfLedgerFailed submits the fallback exit if err is a failed ledger write, and adds the result
 // to the returned error for the halt report. The next process reconciles the exit with the venue.
 func (l *Loop) exitIfLedgerFailed(err error) error {
-	halt, ok := errors.AsType[*HaltError](err)
-	if !ok || halt.Reason != fault.HaltCommitFailed && halt.Reason != fault.HaltLedgerPoisoned {
+	if !isFailedWrite(err) {
 		return err
 	}
-	result := l.Executor.ExitWithoutLedger(l.control.Halt() != "" || l.Leadership.Commands().Halt != "")
+	halt, _ := errors.AsType[*HaltError](err)
+	result := l.Executor.ExitWithoutLedger(l.haltIsOrdered())
 	if result == "" {
 		return err
 	}

@@ -37,6 +37,7 @@ func SystemClock() Clock { return Clock{Wall: time.Now, Boot: lease.Boottime} }
 // Ledger is the subset of *ledger.Ledger that the loop uses.
 type Ledger interface {
 	Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error)
+	ProbeWrite() error
 	maintenance.Ledger
 }
 

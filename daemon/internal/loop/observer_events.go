@@ -231,7 +231,7 @@ func (l *Loop) missedBuy(ctx context.Context) (missed MissedBuy) {
 // heartbeat allows the Lease to be renewed between ticks, and passes on the current status.
 func (l *Loop) heartbeat() {
 	l.Leadership.Progress()
-	if l.due.pause == 0 { // Before the first tick has ended, there is no status to show.
+	if l.due.pause == 0 || l.ended != nil { // No tick has ended yet, or the caller shows a halt.
 		return
 	}
 	for i := range l.Observers {

@@ -169,15 +169,6 @@ func (w *world) stop() {
 	}
 }
 
-// restartIfNeeded restarts a pod that has halted flat after its disk failed, as docs/reference/codes.md
-// tells the user to. The paper venue's books show a fallback exit only after that.
-func (w *world) restartIfNeeded() {
-	if w.cluster.needsRestart && (!w.holding() || w.venue == "paper") {
-		w.cluster.needsRestart = false
-		w.stop()
-	}
-}
-
 func (w *world) tearTail() {
 	segments := must(filepath.Glob(filepath.Join(w.ledgerDir(), "*.log")))
 	if len(segments) == 0 {
@@ -304,6 +295,15 @@ func (d disk) Space() (ledger.Space, error) {
 	return ledger.Space{Stop: d.world.during(diskFull)}, nil
 }
 
+func (d disk) ProbeWrite() error {
+	d.world.mu.Lock()
+	defer d.world.mu.Unlock()
+	if d.dead() || d.world.during(diskBroken) {
+		return errors.New("injected")
+	}
+	return nil
+}
+
 func (d disk) Scrub(ctx context.Context, bytesPerSecond int64) error {
 	d.world.mu.Lock()
 	rots := d.world.during(diskRot)
@@ -388,7 +388,7 @@ func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id s
 		if c.Policy != nil && c.Policy.KillSwitch != core.KillSwitchOff {
 			w.cluster.recorded = max(w.cluster.recorded, c.Policy.Incident)
 		}
-		if c.Unrecorded {
+		if c.Unrecorded && !w.guard.changedUnrecorded {
 			w.halts = append(w.halts, &loop.HaltError{Reason: "Unrecorded", Err: errors.New(c.Halt)})
 		}
 	}

@@ -38,9 +38,6 @@ type cluster struct {
 	commands   v1alpha1.Commands
 	// reportsLost keeps the old report on the Lease, as if its holder died before each one.
 	reportsLost bool
-	// needsRestart is set while the daemon reports that its disk failed, and that it does not retry. It
-	// retries only for a position.
-	needsRestart bool
 
 	// serial counts the control commands in annotations. firstCommand is the first of them, which git still has.
 	serial       int64
@@ -208,8 +205,6 @@ func (a api) Update(ctx context.Context, l *coordinationv1.Lease) (*coordination
 		if text := l.Annotations[v1alpha1.AnnotationReport]; text != "" {
 			var r v1alpha1.Report
 			check(json.Unmarshal([]byte(text), &r))
-			diskFailed := r.Reason == string(fault.HaltLedgerPoisoned) || r.Reason == string(fault.HaltCommitFailed)
-			c.needsRestart = diskFailed && !r.Retrying
 			if r.Phase == v1alpha1.PhaseHalted {
 				c.leader = nil
 				w.halts = append(w.halts, &loop.HaltError{

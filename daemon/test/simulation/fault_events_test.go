@@ -146,6 +146,7 @@ var kinds = append([]kind{
 	atCommit("diebefore"), // in the middle of the write
 	atCommit("dieafter"),
 	lasting(diskFull, kind{args: "20s", harmless: true}),
+	lasting(diskBroken, kind{undrawn: true}),
 	lasting(diskRot, kind{undrawn: true}),
 	lasting(diskSlow, kind{args: "20s"}),
 	{name: "crash", args: "clean torn", apply: func(w *world, how string) { w.crash(how == "torn") }},

@@ -21,6 +21,11 @@ import (
 // exchange stop that is still open is kept in place of the exit. See
 // ExitWithoutLedger for the steps.
 //
+// If the price then passes that stop's limit, LowerStopWithoutLedger changes it into a sale. That needs no
+// record either: the order's ID is in the ledger, and a change can't sell twice. Only if the exchange ends
+// the stop instead of changing it does the fallback exit follow, at the present price. A stop that someone
+// else has ended is followed by no order, because the owner may have sold.
+//
 // The daemon halts in every case. The next process reconciles the exit with the venue before it
 // submits any other order.
 //
@@ -77,6 +82,47 @@ func (e *Executor) ExitWithoutLedger(halted bool) string {
 	return e.submitFallback(exit, account.Sellable(min(exit.Qty, e.State.Position.Qty), exit.Reference))
 }
 
+// MayLowerStop reports whether the open order is a stop that LowerStopWithoutLedger could change.
+func (e *Executor) MayLowerStop() bool {
+	return e.isExchange() && e.State.Stop() != nil && e.Reconciling() == ""
+}
+
+// LowerStopWithoutLedger runs an execution step in memory, if that sells below the limit of the exchange stop.
+// o holds the readings. It commits nothing, and returns a description of what it did, or "".
+func (e *Executor) LowerStopWithoutLedger(o core.StepObservation) string {
+	const ended = "the stop order has ended, and no other order is submitted"
+	if !e.stopMayBeOpen() {
+		return ended
+	}
+	o.Lease = e.Lease()
+	o.Expires = e.Expires(e.stepLife())
+	next, step := core.Execute(e.Params, *e.State, &o)
+	lowers := step.Change == nil || step.Change.Limit < e.State.Open.Limit
+	if step.Cancel == "" || next.Exit == "" || !lowers || e.Margin() <= 0 {
+		return ""
+	}
+	*e.State = next
+	status := e.requestCancel()
+	why := e.applyWithoutLedger(e.State.Open, status)
+	switch exit := e.State.Fallback; {
+	case why != "":
+		return "the stop order is still open: " + why
+	case exit == nil:
+		return "the stop order has sold the position"
+	case status.External || status.Result == core.NotFound:
+		return ended
+	default:
+		return e.submitFallback(exit, min(exit.Qty, e.State.Position.Qty))
+	}
+}
+
+// stopMayBeOpen applies the status of the exchange stop in memory, and reports whether that is not final.
+func (e *Executor) stopMayBeOpen() bool {
+	ctx, cancel := e.beginSeries(context.Background(), e.readTimeout(), venue.Series{})
+	defer cancel()
+	return e.applyWithoutLedger(e.State.Open, e.queryOpen(ctx, false)) != ""
+}
+
 // submitFallback submits the exit with its own deadline, and returns a description of the result. The
 // exit has only one try, so it always lives long enough for a slow exchange.
 func (e *Executor) submitFallback(exit *core.FallbackExit, qty fixed.Value) string {
@@ -105,15 +151,24 @@ func (e *Executor) positionKeptMessage(why string) string {
 // cancelWithoutLedger cancels an open order and applies its outcome in memory only. It returns why
 // the order is still unresolved, or "". An exchange stop is only queried.
 func (e *Executor) cancelWithoutLedger(ctx context.Context, open *core.Intent) (why string) {
-	var status venue.OrderStatus
 	if open.Trigger > 0 {
-		status = e.queryOpen(ctx, true)
-	} else {
-		status = e.Venue.Cancel(ctx, venue.OrderOf(open))
+		return e.applyWithoutLedger(open, e.queryOpen(ctx, true))
 	}
+	return e.applyWithoutLedger(open, e.Venue.Cancel(ctx, venue.OrderOf(open)))
+}
+
+// applyWithoutLedger applies a status of the open order in memory only. It returns why the order is
+// still unresolved, or "".
+func (e *Executor) applyWithoutLedger(open *core.Intent, status venue.OrderStatus) (why string) {
 	status, changed := e.interpret(open, status, queried)
+	if status.Kept && status.Result == core.Ambiguous {
+		status.Result = core.Pending
+	}
 	if !status.Result.Final() || !changed {
-		return strings.TrimSpace(fmt.Sprintf("%s %s", status.Result, status.Reason))
+		why = strings.TrimSpace(fmt.Sprintf("%s %s", status.Result, status.Reason))
+	}
+	if stopWorks := open.Trigger > 0 && status.Result == core.Pending; why != "" && !stopWorks {
+		return why
 	}
 	next, err := e.completeOutcome(&core.Outcome{Intent: open.Seq, ID: open.ID, Side: open.Side},
 		venue.OrderOf(open), status)
@@ -121,5 +176,5 @@ func (e *Executor) cancelWithoutLedger(ctx context.Context, open *core.Intent) (
 		return err.Error()
 	}
 	*e.State = *next
-	return ""
+	return why
 }
