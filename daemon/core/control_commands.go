@@ -34,6 +34,8 @@ type Latch struct {
 	Unrecorded string `json:"unrecorded,omitempty"`
 	// ManualSale is true from a sale of reconcile_sale_after_cancel.go until the next resume.
 	ManualSale bool `json:"manual_sale,omitempty"`
+	// Split is true from a split of reconcile_unlisted_change.go until the next resume.
+	Split bool `json:"split,omitempty"`
 	// Flattened is true after a flatten.
 	Flattened bool `json:"flattened,omitempty"`
 	// ManualHalt is true if State.Halted is a user's halt, and not the daemon's own.
@@ -44,6 +46,9 @@ type Latch struct {
 	// applied twice.
 	Serial int64 `json:"serial,omitzero"`
 }
+
+// PausedByUser reports whether a pause is in force that has no reason of its own.
+func (l *Latch) PausedByUser() bool { return l.Paused && l.Unrecorded == "" && !l.ManualSale && !l.Split }
 
 // Incident returns the ID of the pause, flatten or halt in force, such as "m3", or "".
 func (s *State) Incident() string {
@@ -82,8 +87,13 @@ func (s *State) applyControl(c *Command) {
 		s.Latch.Paused = false
 		s.Latch.Unrecorded = ""
 		s.Latch.ManualSale = false
+		s.Latch.Split = false
 		s.Latch.Flattened = false
 		s.endHaltAfter(transition)
+	case c.Split:
+		s.Latch.Incidents++
+		s.Latch.Paused = !s.Latch.Flattened
+		s.Latch.Split = true
 	case c.Control == controlcmd.Pause || c.Control == controlcmd.Flatten || c.KeepsCoins():
 		s.Latch.Incidents++
 		s.Latch.Paused = c.Control == controlcmd.Pause

@@ -135,7 +135,8 @@ func (f *Facts) restrictions(s *State, o *Observation) iter.Seq[reason.Code] {
 		open := check(s.Switch.Position != "", reason.KillSwitch) &&
 			check(s.Latch.Unrecorded != "", reason.OrderUnrecorded) &&
 			check(s.Latch.ManualSale, reason.ManualSale) &&
-			check(s.Latch.Paused && s.Latch.Unrecorded == "" && !s.Latch.ManualSale, reason.Paused) &&
+			check(s.Latch.Split, reason.CoinSplit) &&
+			check(s.Latch.PausedByUser(), reason.Paused) &&
 			check(policy != "", policy)
 		if !open {
 			return

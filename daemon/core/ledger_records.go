@@ -286,6 +286,8 @@ type Command struct {
 	WriteOff Fill        `json:"write_off,omitzero"`
 	Mark     fixed.Value `json:"mark,omitzero"`
 	Cancel   string      `json:"cancel,omitempty"`
+	// Split is true if the daemon keeps the coins by itself: see reconcile_unlisted_change.go.
+	Split bool `json:"split,omitempty"`
 	// Policy replaces the policy in force: see risk_policy.go. It is nil if that is unchanged.
 	Policy *Policy `json:"policy,omitempty"`
 	// Violation describes, for PolicyViolated, which settings are outside the policy.

@@ -13,9 +13,11 @@ import (
 // The owner needs no cancel to sell their own coins. So a sale is the position's if all of these hold:
 //
 //   - Someone else has cancelled the exchange stop.
-//   - The venue lists consecutive sells of the position's quantity, give or take a tenth. They ended after
-//     that cancel, and within SaleWindowMS of the last such cancel.
-//   - The balance has fallen by at least nine tenths of the position.
+//   - The venue lists sells that ended after that cancel, and within SaleWindowMS of the last such cancel. Or
+//     it lists no trade, and the balances show a conversion: see reconcile_unlisted_change.go.
+//   - The balance has fallen by at least the venue's smallest order.
+//
+// Such sales count up to the position's quantity. What they leave gets a new stop.
 //
 // If the owner has few coins, an early part of the sale leaves a shortfall, which reconcile_manual_sale.go books.
 // That part still counts towards the sum, and only the rest of the sale is booked here.
@@ -36,6 +38,8 @@ type StopCancel struct {
 	Surplus fixed.Value `json:"spare,omitzero"`
 	// Booked is how much of the sells since MS has been booked for a shortfall, in base units.
 	Booked fixed.Value `json:"booked,omitzero"`
+	// Before is what the last tick before the first cancel found.
+	Before Spare `json:"before,omitzero"`
 }
 
 // Counts reports whether a sell that ended at the venue's Unix time ms may be the position's.
@@ -49,6 +53,11 @@ func (s *State) noteCancel(out *Outcome) {
 	c := &s.Position.Cancel
 	if !c.Counts(out.VenueMS) {
 		*c = StopCancel{}
+	}
+	if c.MS == 0 && s.Covered.Earlier > s.Covered.Surplus {
+		c.Before = s.Covered.EarlierSpare
+	} else if c.MS == 0 {
+		c.Before = s.Covered.datedSpare()
 	}
 	c.MS = cmp.Or(c.MS, out.VenueMS)
 	c.LastMS = out.VenueMS

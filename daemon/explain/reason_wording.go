@@ -153,7 +153,7 @@ var anomalies = map[core.AnomalyCode]string{
 	core.VenueUnreachable:       "the balances are unknown ({detail})",
 	core.ClockStep:              "the clock jumped ({detail})",
 	core.TickOverrun:            "a tick missed its deadline ({detail})",
-	core.DiskLow:                "the ledger's disk is nearly full ({detail})",
+	core.DiskLow:                "the ledger's disk is nearly full or does not respond ({detail})",
 	core.BidBelowFloor: "the exchange's bid of {price} is ignored, as the market is at {reference} " +
 		"and the lowest accepted bid is {limit}",
 	core.LedgerDamaged: "the ledger is corrupted on disk ({detail})",

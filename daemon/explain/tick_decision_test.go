@@ -170,7 +170,7 @@ func TestTickNamesItsWarnings(t *testing.T) {
 	facts := core.Facts{Want: core.Keep, Warnings: []core.Anomaly{{Code: core.DiskLow, Detail: "3 MiB free"}}}
 	tick := core.Tick{Obs: &core.Observation{}, Facts: &facts, Position: fixed.One}
 	why := explain.Tick(&tick)
-	want := "Holding 1. Warning DiskLow: the ledger's disk is nearly full (3 MiB free)."
+	want := "Holding 1. Warning DiskLow: the ledger's disk is nearly full or does not respond (3 MiB free)."
 	if !strings.HasSuffix(why, want) {
 		t.Errorf("expected a sentence that ends in %q, found %q", want, why)
 	}

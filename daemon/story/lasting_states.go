@@ -102,9 +102,10 @@ func (t *teller) findStates(tick *core.Tick) {
 		s.addBlock(b.Code, true)
 	}
 	latch := &t.books().Latch
-	s.addBlock(reason.Paused, latch.Paused && latch.Unrecorded == "" && !latch.ManualSale)
+	s.addBlock(reason.Paused, latch.PausedByUser())
 	s.addBlock(reason.OrderUnrecorded, latch.Unrecorded != "")
 	s.addBlock(reason.ManualSale, latch.ManualSale)
+	s.addBlock(reason.CoinSplit, latch.Split)
 	s.addBlock(reason.Flatten, latch.Flattened)
 	s.addBlock(reason.OutsideTradingHours, o.Closed != "")
 	s.addBlock(reason.StalePrices, !f.Fresh.OK && !tick.Quarantine.Active)

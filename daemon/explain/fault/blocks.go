@@ -52,7 +52,7 @@ var blocks = map[Code]Row{
 	},
 	reason.ManualSale: {
 		Consequence: buysNothing,
-		Cause: "you cancelled the stop order and sold about the position at the exchange. If those were your own " +
+		Cause: "you cancelled the stop order and sold coins at the exchange. If those were your own " +
 			"coins, nothing guards the rest. The agent has booked that sale as its own",
 		Remedy:  "check the account's coins, then resume the agent",
 		Command: "resume",
@@ -60,6 +60,17 @@ var blocks = map[Code]Row{
 		Block:   Pause,
 		Notify:  AtOnce,
 		Help:    "See [If you sell in the exchange's app](../trading/exchanges.md#if-you-sell-in-the-exchanges-app).",
+	},
+	reason.CoinSplit: {
+		Consequence: buysNothing,
+		Cause: "the exchange seems to have split the coin, because the balance has grown as the price has fallen. " +
+			"The agent has ended its position without a sale, and nothing guards those coins",
+		Remedy:  "sell or keep the coins, adjust the prices and quantities in the manifest, then resume the agent",
+		Command: "resume",
+		Ends:    ByUser,
+		Block:   Pause,
+		Notify:  AtOnce,
+		Help:    "See [If the exchange splits the coin](../trading/exchanges.md#if-the-exchange-splits-the-coin).",
 	},
 	reason.KillSwitch: {
 		Consequence: Consequence{Clause: "the agent buys nothing, and may have to sell its position"},

@@ -332,8 +332,8 @@ var problems = map[Code]Row{
 	},
 	DiskLow: {
 		Consequence: buysNothing,
-		Cause:       "the ledger's disk is nearly full",
-		Remedy:      "free some space, or enlarge the volume",
+		Cause:       "the ledger's disk is nearly full or does not respond",
+		Remedy:      "free some space, enlarge the volume, or check the disk",
 		Help: "See [Keep the volume from filling " +
 			"up](../kubernetes/recovery.md#keep-the-volume-from-filling-up).",
 	},

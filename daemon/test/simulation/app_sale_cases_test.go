@@ -28,6 +28,11 @@ func TestSaleInTheAppIsBooked(t *testing.T) {
 		"kraken KCS sag none foreign; appsale=resting/13s/100/14s lag=8s",
 		"kraken KCS sag none foreign; appsale=resting/90s/100/4s unheld",
 		"kraken KCS sag none foreign; appsale=resting/13s/100/150s nocost=1h",
+		"kraken KCS sag none foreign; appsale=resting/4s/100/9s/convert",
+		"kraken KCS sag none foreign; appsale=down/4s/100/9s/convert",
+		"kraken KCS sag none foreign; appsale=resting/4s/50/9s",
+		"binance BCS sag none foreign; appsale=resting/4s/100/4s/convert",
+		"binance BCS sag flatten foreign; appsale=restart/29s/50/4s/convert",
 		"binance BCS sag flat foreign; appsale=crash/7s/92/4s",
 		"binance BCS sag none foreign; appsale=resting/13s/100/3s",
 	} {

@@ -17,10 +17,10 @@ import (
 )
 
 // This file adds a sale in the exchange's app to the swarm. The owner has coins of their own, cancels the
-// stop, and sells about the position. The trial's exit and a fall to below the stop follow.
+// stop, and sells or converts coins. The trial's exit and a fall to below the stop follow.
 
 // appSaleFault has the argument PHASE/DELAY/PERCENT/LEAD. The sale follows the cancel after DELAY, and is for
-// PERCENT of the position. The fall follows the sale after LEAD.
+// PERCENT of the position. The fall follows the sale after LEAD. With the suffix /convert, no list shows the sale.
 const appSaleFault = "appsale"
 
 // The fixed seeds are those below these numbers.
@@ -71,7 +71,10 @@ func drawAppSaleTrial(t *testing.T, seed uint64) trial {
 	c.move = "sag"
 	phase := pick(r, "fresh", "resting", "resting", "restarted", "restart", "crash", "recancel", "down", "cutoff")
 	sale := fmt.Sprintf("%s/%s/%d/%s", phase, pick(r, "0s", "2s", "7s", "13s", "29s", "71s", "200s"),
-		pick(r, 92, 99, 100, 100, 100, 108), pick(r, "4s", "4s", "9s", "30s"))
+		pick(r, 50, 92, 99, 100, 100, 100, 108, 150), pick(r, "4s", "4s", "9s", "30s"))
+	if chance(r, 40) {
+		sale += "/convert"
+	}
 	c.faults = []swarmFault{{appSaleFault, noSource, sale}}
 	return c
 }
@@ -127,7 +130,8 @@ func (s *swarmWorld) sellInApp(tr *trade, f swarmFault) {
 	qty := held * fixed.Value(number(args[2])) / 100
 	qty -= qty % (fixed.One / 10_000)
 	s.logf("THE OWNER SELLS %s OF %s", qty, held)
-	if !s.exchange.(app).sellManually(qty, inCents(scale(s.price, -100))) {
+	proceeds, sold := s.sellOrConvert(qty, len(args) > 4)
+	if !sold {
 		return
 	}
 	s.giveOwner(-max(qty-held, 0))
@@ -143,14 +147,28 @@ func (s *swarmWorld) sellInApp(tr *trade, f swarmFault) {
 		requested = requested || s.requestExit(s.trial.exit)
 		s.stepFor(time.Second)
 	}
-	s.judgeAppSale(max(qty-held, 0))
+	s.judgeAppSale(must(fixed.MulDiv(proceeds, max(qty-held, 0), qty, fixed.Floor)))
 }
 
-// judgeAppSale compares the ledger with the exchange. The owner has sold excess beyond the position.
-func (s *swarmWorld) judgeAppSale(excess fixed.Value) {
+// sellOrConvert turns coins into cash, by an order or at a spread of 1 %.
+func (s *swarmWorld) sellOrConvert(qty fixed.Value, converts bool) (proceeds fixed.Value, sold bool) {
+	x := s.exchange.(app)
+	before := x.books().cash
+	price := inCents(scale(s.price, -100))
+	if !converts {
+		sold = x.sellManually(qty, price)
+		return x.books().cash - before, sold
+	}
+	proceeds = inCents(must(qty.Mul(price, fixed.Floor)))
+	x.transfer(s.giveOwner(0), -qty)
+	x.transfer(map[string]string{"kraken": "ZUSD", "binance": "USDT"}[s.venue], proceeds)
+	return proceeds, true
+}
+
+// judgeAppSale compares the ledger with the exchange. The owner's own coins have brought ownCash.
+func (s *swarmWorld) judgeAppSale(ownCash fixed.Value) {
 	b := s.exchange.books()
-	sale := b.manual[len(b.manual)-1]
-	wantCash := b.cash - must(fixed.MulDiv(sale.cost-sale.total.Fee, excess, sale.total.Qty, fixed.Floor))
+	wantCash := b.cash - ownCash
 	state, err := replayed(s.ledgerDir())
 	if err == nil {
 		coins := state.Position.Qty + state.Remainder

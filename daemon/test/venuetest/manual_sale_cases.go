@@ -65,13 +65,16 @@ var handCases = []struct {
 	{steps: "lag cancel 0.1 1m paused", own: "0.03", ownLeft: "0.03", position: "0"},
 	{steps: "lag cancel 15s 0.1 30s paused", own: "1", ownLeft: "1", position: "0"},
 	{steps: "no-history cancel 0.1 1m guarded heal 1m paused", own: "1", ownLeft: "1", position: "0"},
-	{steps: "cancel 0.5 15s guarded 0.1 15s paused", own: "1", ownLeft: "0.5", position: "0"},
+	{steps: "cancel 0.5 15s paused", own: "1", ownLeft: "0.6", position: "0"},
+	{steps: "cancel 0.111 15s paused", own: "1", ownLeft: "0.989", position: "0"},
+	{steps: "cancel 0.05 15s paused guarded", own: "1", ownLeft: "1", position: "0.05"},
+	{steps: "cancel 0.03 15s 0.03 15s paused guarded", own: "1", ownLeft: "1", position: "0.04"},
+	{steps: "lag cancel 0.05 1m paused guarded", own: "1", ownLeft: "1", position: "0.05"},
+	{steps: "cancel 0.05 15s paused", own: "0.03", ownLeft: "0.03", position: "0.05"},
 	{steps: "deposit cancel 15s crash 0.1 start 15s paused", ownLeft: "0.1", position: "0"},
 
 	// Nothing else is.
 	{steps: "0.1 1s cancel 1m guarded", own: "1", ownLeft: "0.9", position: "0.1"},
-	{steps: "cancel 0.089 1m guarded", own: "1", ownLeft: "0.911", position: "0.1"},
-	{steps: "cancel 0.111 1m guarded", own: "1", ownLeft: "0.889", position: "0.1"},
 	{steps: "cancel withdraw 1m guarded", own: "1", ownLeft: "0.9", position: "0.1"},
 	{steps: "cancel 0.1 deposit 1m guarded", own: "1", ownLeft: "1", position: "0.1", ownSale: true},
 	{steps: "cancel 601s 0.1 1m guarded", own: "1", ownLeft: "0.9", position: "0.1"},
@@ -96,7 +99,7 @@ var handCases = []struct {
 	{steps: "cancel 0.05 tick 1m", position: "0.05"},
 	{steps: "cancel 0.05 flatten 15s", position: "0"},
 	{steps: "tick cancel 0.1 flatten 15s", position: "0"},
-	{steps: "tick cancel 1.05 5s quick-tick 1m", own: "1", position: "0.05"},
+	{steps: "tick cancel 1.05 5s quick-tick 1m", own: "1", ownLeft: "0.05", position: "0"},
 	{steps: "cancel 0.05 fall 30s", position: "0"},
 	{steps: "cancel 0.03 1m cancel 0.03 1m", position: "0.04"},
 	{steps: "crash cancel rise 0.1 start 1m", position: "0"},
@@ -107,7 +110,7 @@ var handCases = []struct {
 	{steps: "5m no-history cancel 0.1 1m no-anomaly heal 1m", position: "0"},
 	{steps: "no-history cancel 0.1 15s quick-tick 15s quick-tick 15s quick-tick heal 15s", position: "0"},
 	{steps: "no-history cancel 0.05 15s fall 30s sold heal 1m", position: "0"},
-	{steps: "0.5 1s cancel 0.55 15s guarded", own: "1", position: "0.05"},
+	{steps: "0.5 1s cancel 0.55 15s paused", own: "1", ownLeft: "0.05", position: "0"},
 	{steps: "offer 5m tick rise 1m cancel 0.05 15s guarded", own: "0.1", position: "0.05"},
 
 	// A manual sale counts towards a share to hold, even if the tick had cached responses.

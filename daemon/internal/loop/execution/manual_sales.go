@@ -43,6 +43,9 @@ func (e *Executor) awaitsSale() bool {
 // BookSales books the owner's sales of the position, given a tick's balances. An error means that a record
 // could not be written.
 func (e *Executor) BookSales(ctx context.Context, a *core.Account) error {
+	if _, err := e.bookSplit(a); err != nil { //nolint:contextcheck // a cancel has its own deadline
+		return err
+	}
 	u := venue.Routine
 	if e.State.Open == nil { // The tick itself may sell.
 		u = e.urgency(e.State.Selling(e.Params))
@@ -89,6 +92,11 @@ func (e *Executor) bookShortfall(ctx context.Context, a *core.Account) error {
 	}
 	w.listAt = max(w.listAt, w.changed+venue.ListsLag)
 	w.conclusive = now >= w.changed+venue.ListsLag && !e.State.Covered.StatusesAreLate()
+	if w.conclusive && len(sales) == 0 && e.cancelled.found == nil {
+		if sale := e.conversion(ctx, a); sale != nil {
+			sales = append(sales, sale)
+		}
+	}
 	for _, sale := range sales {
 		if sale.Qty > e.State.Position.Qty { // an earlier sale has paid its fee in coins
 			break
@@ -159,7 +167,7 @@ func (e *Executor) findSales(ctx context.Context, v venue.SaleLister) (sales []*
 func (e *Executor) completesSaleAfterCancel(ctx context.Context, trades []venue.Trade) (_ bool, err error) {
 	held := e.State.HeldAtCancel()
 	mayLackAPart := e.State.Position.Cancel.Booked > 0 || soldIn(trades) < held-held/10
-	if _, wanted := e.SaleCheckAt(); wanted && mayLackAPart && e.fellByThePosition(e.State.Position.Qty-e.sales.gone) {
+	if _, wanted := e.SaleCheckAt(); wanted && mayLackAPart && e.fellSinceCancel(e.State.Position.Qty-e.sales.gone) {
 		if trades, err = e.tradesSinceCancel(ctx); err != nil {
 			return false, err
 		}

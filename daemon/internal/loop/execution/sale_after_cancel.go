@@ -72,7 +72,7 @@ type cancelWatch struct {
 	firstHeld time.Duration
 	// lacksRoom is true while looks are left out, so that the rate limit recovers for the new stop.
 	lacksRoom bool
-	// If a look shows that the position's quantity has turned into cash, the lists follow each other quickly
+	// If a look shows that coins have turned into cash, the lists follow each other quickly
 	// until expectedUntil. Until urgentUntil, they may use an exit's share of the rate limit. A mere withdrawal
 	// causes neither.
 	expectedUntil, urgentUntil time.Duration
@@ -89,7 +89,7 @@ type cancelWatch struct {
 	listAt, pause time.Duration
 	// listed is the list of listsSaleSince, until it has been searched.
 	listed []venue.Trade
-	// found has the position's sells from foundAt until they are booked.
+	// found has the position's sells from foundAt until they are booked. For a conversion, it is empty but not nil.
 	found   []venue.Trade
 	foundAt time.Duration
 }
@@ -245,9 +245,9 @@ func (e *Executor) lookForSale(ctx context.Context, a *core.Account, u venue.Urg
 	now := e.Clock.Boot()
 	total := max(a.Total(), 0)
 	w.surplus = max(w.surplus, total-e.State.Position.Qty)
-	fell := e.fellByThePosition(total)
+	fell := e.fellSinceCancel(total)
 	if before := max(w.account.Total(), 0); total != before {
-		if fell && e.State.AboutThePosition(before-total) && a.Quote > w.account.Quote {
+		if fell && total < before && a.Quote > w.account.Quote {
 			w.expectedUntil = now + salePatience
 			w.urgentUntil = now + venue.ListsLag + 2*firstListPause
 		}
@@ -283,24 +283,29 @@ func (e *Executor) lookForSale(ctx context.Context, a *core.Account, u venue.Urg
 		if now < w.expectedUntil {
 			w.pause = firstListPause
 		}
+		if len(trades) == 0 && e.conversion(ctx, a) != nil {
+			w.found = []venue.Trade{}
+		}
 		e.matchSales(trades)
 	}
 	w.over = w.found == nil && (now >= w.since+watchTime || a.Server >= w.cancel.LastMS+watchTime.Milliseconds())
 	return true
 }
 
-// fellByThePosition reports whether a total balance is at least nine tenths of the position below its high since the
-// cancel. The parts that a shortfall has booked count towards the fall.
-func (e *Executor) fellByThePosition(total fixed.Value) bool {
-	held := e.State.HeldAtCancel()
-	return e.cancelled.surplus-(total-held) >= held-held/10
+// fellSinceCancel reports whether a total balance is at least one order below its high since the cancel.
+func (e *Executor) fellSinceCancel(total fixed.Value) bool {
+	return !e.State.TooLittle(e.cancelled.surplus-(total-e.State.Position.Qty), e.State.LastPrice)
 }
 
-// tradesSinceCancel lists the owner's trades since the cancel.
+// tradesSinceCancel lists the owner's trades since the last tick before the cancel.
 func (e *Executor) tradesSinceCancel(ctx context.Context) ([]venue.Trade, error) {
 	w := &e.cancelled
 	v := e.watcher()
-	since := core.Covered{MS: w.cancel.MS, UnlockedMS: w.cancel.MS}
+	ms := w.cancel.MS
+	if before := w.cancel.Before; before.Known { // That tick's balances may have been cached, or have lagged.
+		ms = min(ms, before.MS-2*venue.ListsLag.Milliseconds())
+	}
+	since := core.Covered{MS: ms, UnlockedMS: ms}
 	switch {
 	case e.SellAwaitsList():
 		return v.UrgentTradesSince(ctx, since, venue.LastChance)
@@ -326,35 +331,24 @@ func (e *Executor) listsSaleSince(ctx context.Context, ms int64, qty fixed.Value
 	return true
 }
 
-// matchSales takes a list of trades that the balance has confirmed. It reports whether it has the position's
-// sale: the consecutive sells whose sum is nearest to the position, if that is near enough.
+// matchSales takes a list of trades that the balance has confirmed. It reports whether it has a sale of the
+// position: the first sells since the cancel, up to the position's quantity.
 func (e *Executor) matchSales(trades []venue.Trade) bool {
 	w := &e.cancelled
 	if _, wanted := e.SaleCheckAt(); !wanted || e.State.TooLittle(w.surplus, e.State.LastPrice) {
 		return false
 	}
+	c := e.State.Position.Cancel
 	var sells []venue.Trade
 	for _, t := range trades {
-		if t.Side == core.Sell && t.ID != e.State.Covered.Stop && e.State.Position.Cancel.Counts(t.EndMS) {
+		counts := t.Side == core.Sell && t.ID != e.State.Covered.Stop && c.Counts(t.EndMS)
+		if counts && soldIn(sells) < e.State.HeldAtCancel() {
 			sells = append(sells, t)
 		}
 	}
-	held := e.State.HeldAtCancel()
-	firsts := len(sells)
-	if e.State.Position.Cancel.Booked > 0 { // The sum must include the sell of which a part is booked.
-		firsts = min(firsts, 1)
-	}
-	nearest := fixed.Max
-	for first := range firsts {
-		var sum fixed.Value
-		for last := first; last < len(sells) && sum < held; last++ {
-			sum = venue.AddBalances(sum, sells[last].Qty)
-			if off := max(sum-held, held-sum); off < nearest && e.State.AboutThePosition(sum) {
-				nearest = off
-				w.found = sells[first : last+1]
-				w.foundAt = e.Clock.Boot()
-			}
-		}
+	if !e.State.TooLittle(soldIn(sells)-c.Booked, e.State.LastPrice) {
+		w.found = sells
+		w.foundAt = e.Clock.Boot()
 	}
 	return w.found != nil
 }
@@ -383,7 +377,12 @@ func (e *Executor) bookFoundSale(ctx context.Context) (bool, error) {
 		}
 		sales = append(sales, sale)
 	}
-	adoption := e.Params.SaleAfterCancel(e.State, w.found[len(w.found)-1].ID, sales)
+	var adoption *core.Adoption
+	if len(sales) > 0 {
+		adoption = e.Params.SaleAfterCancel(e.State, w.found[len(w.found)-1].ID, sales)
+	} else {
+		adoption = e.conversion(ctx, &w.account) // The stop's own fills may have explained the balances since.
+	}
 	w.found = nil
 	if adoption == nil {
 		return false, nil

@@ -60,7 +60,7 @@ func (m *Maintainer) ProbeSpace() {
 func whyFull(s ledger.Space, err error) string {
 	switch {
 	case err != nil:
-		return "free space of the ledger's disk: " + err.Error()
+		return "its free space is unknown: " + err.Error()
 	case s.Stop:
 		return freeSpace(s) + " free for the ledger, below the stop threshold"
 	}

@@ -224,8 +224,8 @@ func (n *Notifier) announceReplacedStop(s *core.State) {
 		Position: s.Position.Qty.String(),
 		Text: notice.cause + ", so it was placed again at " + n.price(s.Stop().Trigger) + ". To sell, run " +
 			n.command("flatten") + " or use the dashboard's button. To sell half, run " +
-			n.command("reduce") + " --keep 50%. If you sell the whole position in the exchange's app " +
-			"within ten minutes of a cancel, the agent books that sale.",
+			n.command("reduce") + " --keep 50%. If you sell or convert coins in the exchange's app " +
+			"within ten minutes of a cancel, the agent books that as a sale of its position.",
 	})
 }
 

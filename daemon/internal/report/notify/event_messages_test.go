@@ -510,8 +510,8 @@ func TestManualSaleIsAnnouncedAsTheOwners(t *testing.T) {
 func TestReplacedStopIsAnnouncedOnceForEachCause(t *testing.T) {
 	const advice = ", so it was placed again at 1,940 USD. To sell, run taud flatten --agent eth or use the " +
 		"dashboard's button. To sell half, run taud reduce --agent eth --keep 50%. " +
-		"If you sell the whole position in the exchange's app within ten minutes of a cancel, " +
-		"the agent books that sale."
+		"If you sell or convert coins in the exchange's app within ten minutes of a cancel, " +
+		"the agent books that as a sale of its position."
 	r := newRecorder(t)
 	replace := func(out core.Outcome) {
 		r.Observer().Outcome(venue.Order{}, &out)

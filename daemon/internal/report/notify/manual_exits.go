@@ -9,7 +9,7 @@ import (
 
 // noteCommand queues the write-off of a flatten --keep-coins, so that it is announced with its result.
 func (n *Notifier) noteCommand(c *core.Command) {
-	if c.KeepsCoins() {
+	if c.KeepsCoins() && !c.Split {
 		n.kept = c.WriteOff
 	}
 }
