@@ -19,8 +19,8 @@ import (
 //   - A buy that would be cut is denied while less than half of a day's amount is left, or if the
 //     losses leave too little for the venue's minimum order. A buy that fits is never denied.
 //   - The amounts never sell. No sell has a limit below the reserved floor while the mark is at or
-//     above it. A position keeps the stop and the emergency slippage of its buy, unless an edit
-//     tightens them.
+//     above it, except in a fall on a chain: see exit_pool_price.go. A position keeps the stop and
+//     the emergency slippage of its buy, unless an edit tightens them.
 //   - Only a tick whose time is confirmed dates a loss, or forgets one. Nothing else gives room back,
 //     except a gain and an edit of the amounts.
 

@@ -146,7 +146,8 @@ func (f *Facts) markPosition(p *Params, s *State, o *Observation) bool {
 // Reading returns the tick's prices.
 func (o *Observation) Reading() Reading {
 	return Reading{
-		MS: o.MS, Quotes: o.Quotes, Bid: o.Account.Bid, LastMark: o.LastMark, RecentHigh: o.RecentHigh, TieMS: o.TieMS,
+		MS: o.MS, Quotes: o.Quotes, Bid: o.Account.Bid, LastMark: o.LastMark, TieMS: o.TieMS,
+		RecentHigh: o.RecentHigh, Fall: o.Fall,
 	}
 }
 

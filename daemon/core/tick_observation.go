@@ -97,8 +97,9 @@ type Observation struct {
 	// LastMark is the latest earlier mark price, as in Reading. It is set only for a position, at a
 	// tick without a quorum.
 	LastMark fixed.Value `json:"last_mark,omitzero"`
-	// RecentHigh and TieMS are as in Reading.
+	// RecentHigh, Fall and TieMS are as in Reading.
 	RecentHigh fixed.Value `json:"recent_high,omitzero"`
+	Fall       fixed.Value `json:"fall,omitzero"`
 	TieMS      int64       `json:"tie_ms,omitzero"`
 	// Account holds the balances at the venue.
 	Account Account `json:"account"`

@@ -253,7 +253,11 @@ func (a *Auditor) checkSell(o *order, prices reading) error {
 	if market.positive() {
 		mark = lower(market, reference)
 	}
-	if (bid.positive() || firstTry) && !mark.below(held.floor()) {
+	expected := mark // when the order executes
+	if a.settings.Pool {
+		expected = mark.sub(higher(prices.Fall, zero))
+	}
+	if (bid.positive() || firstTry) && !expected.below(held.floor()) {
 		if err := atLeast("act.limit", o.Limit, "the floor", held.floor()); err != nil {
 			return err
 		}
@@ -265,8 +269,12 @@ func (a *Auditor) checkSell(o *order, prices reading) error {
 	if bid.isZero() {
 		slippage = max(slippage, crashFloorBps)
 	}
+	least := mark.lessBps(slippage)
+	if !firstTry {
+		least = lower(least, expected)
+	}
 	return cmp.Or(
-		atLeast("act.limit", o.Limit, "the mark less the slippage", mark.lessBps(slippage)),
+		atLeast("act.limit", o.Limit, "the mark less the slippage", least),
 		atLeast("act.limit", o.Limit, "the market less 15 %", market.lessBps(crashFloorBps)),
 	)
 }

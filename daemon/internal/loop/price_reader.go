@@ -154,7 +154,16 @@ func (p *prices) readWithin(
 	found = core.CheckReading(p.params, p.state, r)
 	p.outage.Note(begun, p.params.IsOutage(found.Fresh.OK, found.Confirmed))
 	p.watch.NoteMark(r, found.Mark)
+	r.Fall = p.fall(r.MS, found.Mark)
 	return r, found, timedOut
+}
+
+// fall returns core.Reading.Fall for the mark of a reading at the Unix time ms.
+func (p *prices) fall(ms int64, mark fixed.Value) fixed.Value {
+	if !p.params.Pool {
+		return 0
+	}
+	return p.watch.Fall(watch.Mark{Price: mark, MS: ms}, watch.Time(p.executor.SwapWait()))
 }
 
 // newReading returns a reading that begins now, without its prices.
@@ -173,6 +182,7 @@ func (p *prices) assess(obs *core.Observation, agreed guard.Consensus, facts *co
 	core.AssessInto(facts, p.params, p.state, obs)
 	p.noteReading(r, agreed, facts.Fresh.OK, facts.PriceConfirmed())
 	if facts.Fresh.OK {
+		obs.Fall = p.fall(obs.MS, facts.Price)
 		p.executor.SetPrice(facts.Fresh.Median, facts.Fresh.Spread)
 	} else {
 		p.simulate(r, agreed)

@@ -145,5 +145,6 @@ func (l *Loop) takeRecordedMemory(obs, recorded *core.Observation, facts *core.F
 	}
 	obs.TieMS = recorded.TieMS
 	obs.RecentHigh = recorded.RecentHigh
+	obs.Fall = recorded.Fall
 	*facts = core.Assess(&l.boot.Params, &l.state, obs)
 }

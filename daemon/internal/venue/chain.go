@@ -20,6 +20,8 @@ type Chain interface {
 	// UnrecordedSince returns the block from which the wallet may have made swaps that the ledger lacks, or 0
 	// if it has made none. It uses the wallet as it was last read, and ok is false if that read has failed.
 	UnrecordedSince(ctx context.Context, seen Seen) (block uint64, ok bool)
+	// BlockTime returns the average time between blocks, or 0 while that is unknown. It makes no request.
+	BlockTime() time.Duration
 	// CheckWallet brings Obstacles up to date. held is the position in base units, or 0.
 	CheckWallet(ctx context.Context, held fixed.Value)
 	// Obstacles returns what would prevent the sale of held, or the next buy if held is 0, according

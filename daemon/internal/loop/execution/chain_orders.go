@@ -55,6 +55,16 @@ func (e *Executor) OnChain() bool {
 	return ok
 }
 
+// SwapWait returns how long after a reading of the prices a swap may be mined, or 0 at any other venue. That is
+// one block, with a margin for the age of the prices and for a block that is late.
+func (e *Executor) SwapWait() time.Duration {
+	chain, ok := e.Venue.(venue.Chain)
+	if !ok {
+		return 0
+	}
+	return chain.BlockTime()*3/2 + time.Second
+}
+
 // stepLife returns the time to live of an execution step's order. A swap must outlast several blocks.
 func (e *Executor) stepLife() time.Duration {
 	if e.OnChain() {

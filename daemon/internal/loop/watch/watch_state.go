@@ -28,8 +28,8 @@ type Watch struct {
 	poll   poll
 	stream stream
 	mark   Mark
-	// highs has the recent marks that no later one has reached, the oldest first. Only a pool needs them.
-	highs []Mark
+	// marks has the marks of the last minute, the oldest first. Only a pool needs them.
+	marks []Mark
 	// missing times how long coins have been missing from the account. unsellable times how long a
 	// closed market has blocked a pending exit.
 	missing, unsellable stopwatch
@@ -78,21 +78,7 @@ func (w *Watch) NoteMark(r core.Reading, mark fixed.Value) {
 	}
 	w.mark = Mark{Price: mark, Bid: r.Bid, MS: r.MS}
 	if w.params.Pool {
-		w.highs = slices.DeleteFunc(w.highs, func(m Mark) bool { return m.Price <= mark || !m.isRecent(r.MS) })
-		w.highs = append(w.highs, w.mark)
+		w.marks = slices.DeleteFunc(w.marks, func(m Mark) bool { return !m.isWithin(2*recentMS, r.MS) })
+		w.marks = append(w.marks, w.mark)
 	}
-}
-
-// recentMS is how long a pool may show an old price. It covers two of Ethereum's blocks.
-const recentMS = 30_000
-
-func (m Mark) isRecent(ms int64) bool { return m.MS <= ms && ms-m.MS <= recentMS }
-
-// RecentHigh returns core.Reading.RecentHigh for a reading at the Unix time ms.
-func (w *Watch) RecentHigh(ms int64) fixed.Value {
-	i := slices.IndexFunc(w.highs, func(m Mark) bool { return m.isRecent(ms) })
-	if i < 0 || w.state.Position.Qty == 0 {
-		return 0
-	}
-	return w.highs[i].Price
 }

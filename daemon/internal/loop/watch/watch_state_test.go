@@ -244,3 +244,31 @@ func TestRecentHighCoversHalfAMinuteOfAPositionInAPool(t *testing.T) {
 		}
 	}
 }
+
+func TestFallNeedsTwoStepsDown(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		// marks are five seconds apart, and a swap takes ten.
+		marks []string
+		want  string
+	}{
+		{"a steady fall", []string{"100", "99", "98", "97"}, "2"},
+		{"a jump", []string{"100", "100", "90"}, "0"},
+		{"a jump that has ended", []string{"100", "90", "90"}, "0"},
+		{"a fall after a jump", []string{"100", "90", "89"}, "2"},
+		{"a rise", []string{"98", "99", "100"}, "0"},
+		{"one step", []string{"100", "99"}, "0"},
+		{"a reading without a mark", []string{"100", "99", "98", "0"}, "0"},
+	} {
+		h := newHolder()
+		h.params.Pool = true
+		var now watch.Mark
+		for i, mark := range c.marks {
+			now = watch.Mark{Price: fixed.MustParse(mark), MS: startMS + int64(i)*5000}
+			h.NoteMark(core.Reading{MS: now.MS}, now.Price)
+		}
+		if got := h.Fall(now, 10e9).String(); got != c.want {
+			t.Errorf("%s: expected %s, found %s", c.name, c.want, got)
+		}
+	}
+}

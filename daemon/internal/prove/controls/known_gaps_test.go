@@ -15,7 +15,7 @@ func gaps() []gap {
 			"Params.Capital", "Params.MinProfit", "Params.BurnShareBps",
 			"Params.MostGainBps", "Params.Signal.TargetBps", "Observation.LastMark", "Observation.Account.BaseUnit",
 			"Policy.Limits.SlippageBps", "Policy.Limits.EmergencySlippageBps", "Policy.Untrusted",
-			"Observation.TieMS", "Params.VenueIsSource", "Observation.RecentHigh",
+			"Observation.TieMS", "Params.VenueIsSource", "Observation.RecentHigh", "Observation.Fall",
 		}},
 		{"not proven: other values than the baseline tick's", []string{
 			"Params.Freshness.ToleranceBps", "Params.Freshness.MaxAgeMS",

@@ -9,7 +9,9 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/internal/sys/evm"
+	"github.com/taudaemon/taudaemon/daemon/internal/venue"
 )
 
 // This file holds the rule for when an outcome is final, and the check that it has stayed so.
@@ -18,6 +20,10 @@ import (
 // a failed sale, needs only exposedConfirmations. Any other outcome waits for the configured number,
 // because nothing is at risk meanwhile. A sale must not be booked sooner: if a reorganisation undid it,
 // the agent would buy a second position.
+//
+// A sale that has reverted is booked at once, so that the next one reaches the next block. A
+// reorganisation could then execute both, or make the agent take other coins for its position. So this
+// applies only if the wallet holds nothing of the token but the coins of that sale.
 
 const exposedConfirmations = 2
 
@@ -34,6 +40,19 @@ func (v *Venue) required(exposed bool) uint64 {
 func (v *Venue) final(head *evm.Head, exposed bool) (uint64, bool) {
 	depth := v.required(exposed) - 1
 	return uint64(head.Number) - depth, uint64(head.Number) >= depth
+}
+
+// holdsOnly reports whether the wallet is known to hold exactly the coins of the sale. It ignores amounts
+// that are too small for the books, because no order can sell those.
+func (v *Venue) holdsOnly(ctx context.Context, sale *venue.Order) bool {
+	read := evm.ContractCall(v.market.base, evm.BalanceOf, v.market.account)
+	_ = v.client.Do(ctx, &read.Call) // Uint has the error
+	units, err := read.Uint()
+	if err != nil {
+		return false
+	}
+	held, err := evm.FromUnits(units, v.market.baseDecimals, fixed.Floor)
+	return err == nil && held == sale.Qty
 }
 
 // Follow implements venue.Chain.
@@ -53,7 +72,7 @@ func (m *market) forLedger(r *receipt) core.Receipt {
 	}
 }
 
-// returnBlocks is how many blocks after its first one an undone buy may take to be mined again.
+// returnBlocks is how many blocks after its first one an undone buy or revert may take to be mined again.
 const returnBlocks = 5
 
 // Reorganized implements venue.Chain. Only a replaced block counts, because a node that lags or prunes
@@ -83,10 +102,12 @@ func (v *Venue) Reorganized(ctx context.Context) string {
 	if err != nil || v.rightChain(chain) != nil || head == nil {
 		return ""
 	}
-	// A buy is booked early, and a node puts it back into its mempool. An undone sale gets no such time,
-	// because the agent could buy again meanwhile.
+	// A buy and a revert are booked early, and a node puts them back into its mempool. An undone sale gets
+	// no such time, because the agent could buy again meanwhile.
 	bought := was.Base != "0" && !strings.HasPrefix(was.Base, "-")
-	if found == nil && waits != nil && bought && uint64(head.Number) <= was.Block+returnBlocks {
+	reverted := was.Base == "0" && was.Quote == "0"
+	mayReturn := (bought || reverted) && waits != nil && uint64(head.Number) <= was.Block+returnBlocks
+	if found == nil && mayReturn {
 		return ""
 	}
 	if found == nil {

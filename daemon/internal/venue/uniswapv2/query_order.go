@@ -104,7 +104,9 @@ func receiptCall(hash common.Hash, into **receipt) *evm.Call {
 func (v *Venue) mined(ctx context.Context, o *venue.Order, m *orderTx, r *receipt, head *evm.Head) venue.OrderStatus {
 	succeeded := r.Status == 1
 	exposed := o.Side == core.Buy && succeeded || o.Side == core.Sell && !succeeded
-	if final, ok := v.final(head, exposed); !ok || uint64(r.BlockNumber) > final {
+	final, ok := v.final(head, exposed)
+	confirmed := ok && uint64(r.BlockNumber) <= final
+	if !confirmed && (o.Side != core.Sell || succeeded || !v.holdsOnly(ctx, o)) {
 		tx := core.Transaction{Hash: m.tx.Hash().Hex(), State: core.TransactionReverted, Block: uint64(r.BlockNumber)}
 		if succeeded {
 			tx.State = core.TransactionMined

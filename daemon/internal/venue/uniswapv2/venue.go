@@ -249,6 +249,9 @@ const (
 	manyBlocks = 64
 )
 
+// BlockTime implements venue.Chain.
+func (v *Venue) BlockTime() time.Duration { return v.blockTime }
+
 // measureBlockTime sets blockTime. It leaves out the genesis block, whose timestamp is arbitrary.
 func (v *Venue) measureBlockTime(ctx context.Context, head *evm.Head) {
 	var few, many *evm.Head
