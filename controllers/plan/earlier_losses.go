@@ -121,6 +121,10 @@ func (o *Observed) lossNotes() desired.LossNotes {
 	if r == nil || r.Losses == nil || o.mode() != v1alpha1.ModeLive || account == "" || o.accountInUse() {
 		return notes
 	}
+	// A resume may have counted the losses of the earlier agent. A note of them would end this one's wait.
+	if o.EarlierLosses != "" {
+		return notes
+	}
 	total, err := fixed.Parse(r.Losses.LostInTotal)
 	if err != nil {
 		return notes // an unknown loss erases no known one

@@ -78,6 +78,8 @@ func TestLossNoteFollowsTheReportOfItsOwnLedger(t *testing.T) {
 		"only a daily loss":  {total: "-2", day: "1", want: "/1"},
 		"an unknown loss":    {total: v1alpha1.QuantityUnknown, want: unchanged},
 		"the account in use": {total: "6", given: func(o *plan.Observed) { o.AccountUser = "other" }, want: unchanged},
+		"it waits for a new budget": {total: "6", want: unchanged,
+			given: func(o *plan.Observed) { o.EarlierLosses = "another agent has lost" }},
 		"a rejected ledger": {total: "0", want: unchanged,
 			given: func(o *plan.Observed) { o.HeadState.Rejected = &v1alpha1.RejectedHead{} }},
 	} {

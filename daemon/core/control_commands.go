@@ -86,6 +86,7 @@ func (s *State) applyControl(c *Command) {
 	case c.Control == controlcmd.Resume && c.Names(s.Incident()):
 		s.Latch.Paused = false
 		s.Latch.Unrecorded = ""
+		s.UnrecordedLosses.Found = UnrecordedTrades{}
 		s.Latch.ManualSale = false
 		s.Latch.Split = false
 		s.Latch.Flattened = false

@@ -277,6 +277,11 @@ type Command struct {
 	// order's client order ID. The agent then pauses, or halts if Halt is set.
 	Unrecorded bool   `json:"unrecorded,omitempty"`
 	OrderID    string `json:"order_id,omitempty"`
+	// Found is then the result of the trades that the ledger lacks, and FoundUntilMS the venue's Unix time of their
+	// newest fill. Count has the trades whose loss a resume counts: see loss_unrecorded_trades.go.
+	Found        UnrecordedTrades `json:"found,omitzero"`
+	FoundUntilMS int64            `json:"found_until_ms,omitzero"`
+	Count        UnrecordedTrades `json:"count,omitzero"`
 	// Approval approves the open BuyRequest, and Denial drops it: see entry_approval.go.
 	Approval *Approval `json:"approval,omitempty"`
 	Denial   *Approval `json:"denial,omitempty"`
@@ -320,6 +325,8 @@ func ApplyCommand(s State, c *Command) State {
 		return s
 	}
 	s.applyControl(c)
+	s.UnrecordedLosses.note(c)
+	s.countUnrecorded(c.Count)
 	s.applyApproval(c)
 	if c.Policy != nil {
 		s.takePolicy(c.Policy)

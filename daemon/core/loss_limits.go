@@ -13,7 +13,8 @@ import (
 // worst case, and is cut until that fits into what is left of both. Package budget has the formulas.
 //
 //   - The day's loss is how far realized PnL is below its highest value of the last 24 hours. The
-//     total loss is what was burned, less realized PnL.
+//     total loss is what was burned, less realized PnL. A resume can add to both: see
+//     loss_unrecorded_trades.go.
 //   - The worst case is a sale at the reserved floor: the stop price less the emergency slippage.
 //     Without a stop of the manifest, that floor is 0, so the whole position is reserved.
 //   - A buy that would be cut is denied while less than half of a day's amount is left, or if the
@@ -135,15 +136,17 @@ func (p *Params) WorstCase(qty, ask, dust fixed.Value) fixed.Value {
 	return p.reserve(qty, limit, dust).Amount
 }
 
-// lostInAll returns the realized loss since the ledger's first record. Profit that was burned does
-// not offset it.
-func (s *State) lostInAll() fixed.Value { return s.Burned - s.RealizedPnL }
+// LostInAll returns the realized loss since the ledger's first record, with that of the unrecorded
+// trades that a resume has counted. Profit that was burned does not offset it.
+func (a *Accounts) LostInAll() fixed.Value {
+	return a.Burned - a.RealizedPnL + a.UnrecordedLosses.Counted
+}
 
 // room returns the loss budget that is left for a buy, given the day's loss. It is 0 on an
 // overflow.
 func (s *State) room(a Amounts, lostInDay fixed.Value) fixed.Value {
 	// The gain is capped, so that adding it to a huge total limit can't overflow.
-	lostInAll := max(s.lostInAll(), a.Total-fixed.Max)
+	lostInAll := max(s.LostInAll(), a.Total-fixed.Max)
 	room := budget.Room(num(a.PerDay), num(lostInDay), num(a.Total), num(lostInAll))
 	if room.Err != nil {
 		return 0
@@ -218,7 +221,7 @@ func (s *State) withinBudget(p *Params, buy *Action) bool {
 	kept := Position{Entry: buy.Limit, Reserve: buy.Reserve}
 	reserved := buy.Reserve.Amount
 	fitsDay := m.add(s.Losses.Lost(), reserved) <= p.Budget.PerDay
-	fitsTotal := m.add(m.sub(s.Capital, s.Cash), reserved) <= p.Budget.Total
+	fitsTotal := m.add(m.sub(s.Capital, s.Cash), m.add(s.UnrecordedLosses.Counted, reserved)) <= p.Budget.Total
 	return m.err == nil && kept.ReservedFloor() == floor && worst <= reserved && fitsDay && fitsTotal
 }
 
@@ -266,7 +269,7 @@ func (s *State) BudgetStatus(p *Params, nowMS int64) *BudgetStatus {
 	if !p.Budget.IsSet() {
 		return nil
 	}
-	b := &BudgetStatus{Amounts: p.Budget, LostInDay: s.Losses.Lost(), LostInAll: s.lostInAll()}
+	b := &BudgetStatus{Amounts: p.Budget, LostInDay: s.Losses.Lost(), LostInAll: s.LostInAll()}
 	if held := &s.Position; s.Open != nil && s.Open.Side == Buy {
 		b.Reserved = s.Open.Reserve.Amount
 	} else if held.Qty > 0 && held.Missing.Qty == 0 {

@@ -41,6 +41,7 @@ var ControlCommands = []ControlHelp{
 		Control: controlcmd.Resume,
 		Short:   "End a pause, flatten or halt, or with --incident a quarantine",
 		Long: "Let the agent trade again after the command pause, flatten or halt.\n" +
+			"After a pause for orders that the ledger lacks, their loss then counts against the loss limits.\n" +
 			"To end a quarantine, pass --incident with the ID that the status shows.\n" +
 			"This command does not lift a RiskPolicy's kill switch, or a halt that the Kubernetes operator\n" +
 			"has ordered: see docs/kubernetes/recovery.md.",
@@ -67,6 +68,9 @@ var Reduce = ControlHelp{
 		"The agent is not paused, and its stops guard the rest.",
 	Flag: "keep", Usage: "how much of the bought quantity to keep, from 1% to 99%",
 }
+
+// NewBudgetUsage is the help of the flag --new-budget of resume: see core/loss_unrecorded_trades.go.
+const NewBudgetUsage = "don't count the loss of the trades that the ledger lacks against the loss limits"
 
 // KeepCoinsUsage is the help of the flag --keep-coins of flatten: see core/flatten_keep_coins.go.
 const KeepCoinsUsage = "sell nothing; cancel the stop order, and leave the position's coins to you"

@@ -237,6 +237,6 @@ func deriveCommand(s *core.State, r *Record) error {
 		s.Halted = ""
 		s.Latch.Flattened = false
 	}
-	*s = core.ApplyCommand(*s, &core.Command{MS: r.MS, Policy: c.Policy, WriteOff: c.WriteOff})
+	*s = core.ApplyCommand(*s, &core.Command{MS: r.MS, Policy: c.Policy, WriteOff: c.WriteOff, Count: c.Count})
 	return nil
 }

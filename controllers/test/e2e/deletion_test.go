@@ -228,7 +228,7 @@ func (e *editor) startNewBudget(advice string) {
 	e.Helper()
 	e.run(newBudgetCommand.FindString(advice))
 	e.await("renamed", "a pause", func(td v1alpha1.TauDaemon) bool { return td.Status.State == v1alpha1.StatePaused })
-	e.plugin("resume renamed --wait=2m")
+	e.plugin("resume renamed --new-budget --wait=2m")
 	e.await("renamed", "a position on the new budget", holds("2"))
 }
 

@@ -65,6 +65,9 @@ func controlCommands() (all []*cobra.Command) {
 		if help.Control == controlcmd.Flatten {
 			f.addKeepCoins(c, &r)
 		}
+		if help.Control == controlcmd.Resume {
+			c.Flags().BoolVar(&f.newBudget, controlcmd.NewBudget, false, explain.NewBudgetUsage)
+		}
 		serialFlag(c, &r)
 		all = append(all, c)
 	}
@@ -139,6 +142,8 @@ type requestFlags struct {
 	cli.AgentFlags
 	wait time.Duration
 	json bool
+	// newBudget is a flag of resume only.
+	newBudget bool
 }
 
 func (f *requestFlags) flags(c *cobra.Command) {
@@ -154,6 +159,9 @@ func (f *requestFlags) give(c *cobra.Command, r command.Request) error {
 	agents, err := f.Agents()
 	if r.Control == controlcmd.Resume && r.Argument != "" && len(agents) > 1 {
 		return state.Unclear(agents, errors.New("--incident: an incident belongs to one agent"))
+	}
+	if f.newBudget {
+		r.Argument = controlcmd.WithNewBudget(r.Argument)
 	}
 	if r.Control == controlcmd.Halt && term.IsTerminal(int(os.Stdin.Fd())) {
 		if err := confirmHalt(c, f.holders(c.Context(), agents)); err != nil {

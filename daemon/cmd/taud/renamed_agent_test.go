@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -61,7 +62,8 @@ risk: {maxLossPerDay: "30", maxTotalLoss: "150", stopLossBps: 300, cooldownTicks
 		put(t, h.dir, "agent.yaml", strings.Replace(manifest, "name: test\n", "name: "+name+"\n", 1))
 	}
 	lost := func() string { return (2000*fixed.One - exchange.Balance("ZUSD")).String() }
-	churn := func(name string, flags ...string) {
+	// resume is the command that ends the pause of a new ledger, which finds the orders of its predecessor.
+	churn := func(name, resume string, flags ...string) {
 		var log bytes.Buffer
 		daemon := h.taud(append([]string{"run"}, flags...)...)
 		daemon.Stdout = &log
@@ -76,9 +78,10 @@ risk: {maxLossPerDay: "30", maxTotalLoss: "150", stopLossBps: 300, cooldownTicks
 				return strings.Contains(status, `"`+block+`"`)
 			})
 		}
-		if len(flags) > 0 { // a new ledger finds the orders of its predecessor
+		if resume != "" {
 			await("OrderUnrecorded")
-			h.expect("resume --agent "+name+"/live-ETH-USD", 0)
+			t.Log(h.expect("status", 0))
+			t.Log(h.expect(resume+" --agent "+name+"/live-ETH-USD", 0))
 		}
 		await("MaxDailyLoss")
 		if err := errors.Join(daemon.Process.Signal(syscall.SIGTERM), daemon.Wait()); err != nil {
@@ -88,7 +91,7 @@ risk: {maxLossPerDay: "30", maxTotalLoss: "150", stopLossBps: 300, cooldownTicks
 	}
 
 	rename("one")
-	churn("one")
+	churn("one", "")
 	first := lost()
 	const loss = "one, live, ETH/USD has lost 17.10 USD in its last 24 hours, and 17.10 USD in all"
 	for _, name := range []string{"two", "three", "four"} {
@@ -103,9 +106,21 @@ risk: {maxLossPerDay: "30", maxTotalLoss: "150", stopLossBps: 300, cooldownTicks
 		t.Fatalf("expected one agent and a loss of %s, found %v and %s", first, names, lost())
 	}
 
-	churn("four", "--new-budget", "four/live-ETH-USD")
+	churn("four", "resume", "--new-budget", "four/live-ETH-USD")
 	if lost() == first {
 		t.Errorf("expected the second budget to be used, found the same loss of %s", first)
 	}
-	churn("four") // it has its ledger, so it needs no flag
+	churn("four", "") // it has its ledger, so it needs no flag
+
+	// Without its data folder, the agent buys again only if the resume asks for a new budget.
+	for _, resume := range []string{"resume", "resume --new-budget"} {
+		before := lost()
+		if err := os.RemoveAll(filepath.Join(h.dir, "data")); err != nil {
+			t.Fatal(err)
+		}
+		churn("four", resume)
+		if buys := resume != "resume"; (lost() != before) != buys {
+			t.Errorf("%s: expected new trades: %t, found a loss of %s after %s", resume, buys, lost(), before)
+		}
+	}
 }

@@ -42,7 +42,7 @@ var blocks = map[Code]Row{
 		Consequence: buysNothing,
 		Cause:       "the exchange has a TauDaemon order that this agent had not recorded",
 		Remedy: "stop any second copy of this agent. If that order is open, cancel it unless the status shows it " +
-			"as the stop order. The loss limits don't count trades that the ledger lacks. Then resume the agent",
+			"as the stop order. Then resume the agent",
 		Command: "resume",
 		Ends:    ByUser,
 		Block:   Pause,

@@ -287,6 +287,9 @@ func (o *order) idIn(rec *ledger.Record, version int) string {
 func (a *Auditor) compareBooks() error {
 	own := &a.own
 	stated := &a.stated
+	if a.version < unrecordedLossesSince { // A rollback forgets them.
+		own.Unrecorded.Counted = zero
+	}
 	for _, c := range []struct {
 		name        string
 		own, stated number
@@ -301,6 +304,7 @@ func (a *Auditor) compareBooks() error {
 		{"realized_pnl", own.RealizedPnL, stated.RealizedPnL},
 		{"trade_pnl", own.TradePnL, stated.TradePnL},
 		{"burned", own.Burned, stated.Burned},
+		{"unrecorded_losses.counted", own.Unrecorded.Counted, stated.Unrecorded.Counted},
 	} {
 		if c.own.compare(c.stated) != 0 {
 			return fmt.Errorf("books.%s: expected %s, found %s", c.name, c.own, c.stated)

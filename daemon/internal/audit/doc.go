@@ -31,8 +31,9 @@
 // Its [Report] lists the terms of each period, the result, what the owner has stated, and for how
 // long a position was unwatched: see unwatched_time.go.
 //
-// The audit trusts what the venue and the sources reported, and each tick's price and its verdict
-// on freshness. On a chain, it trusts the recorded rate of a fall, which can lower a sale's limit
+// The audit trusts what the venue and the sources reported, the result of trades that the ledger
+// lacks, and each tick's price and its verdict on freshness.
+// On a chain, it trusts the recorded rate of a fall, which can lower a sale's limit
 // by at most 15 %. It also trusts the stated peak equity, RiskPolicy and strategy's stop, which can
 // only raise a trigger. It takes the books as they are stated in opening balances, after pruned
 // records, in the records of a logic version that it does not cover, and in the boot record after

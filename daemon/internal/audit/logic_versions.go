@@ -47,6 +47,8 @@ const (
 	markedOrderIDsSince = 20
 	// sellLimitsSince is when a sell's limit got its present rule for the market price.
 	sellLimitsSince = 23
+	// unrecordedLossesSince is when the total loss began to include trades that the ledger lacks.
+	unrecordedLossesSince = 27
 	// newestLongSince is when every buy began to obey the newest long.
 	newestLongSince = 24
 	// stopChecksSince is when a holder began to record a price between two ticks that are far apart.

@@ -20,6 +20,7 @@ const (
 	gasAboveReserved
 	remainderUnsold
 	corrected
+	unrecordedLoss
 	buyNotAudited
 	conditions // their number
 )
@@ -89,7 +90,22 @@ func (t *trade) failedConditions() []string {
 
 func isEmpty(s string) bool { return s == "" }
 
-func (a *Auditor) lostInAll() number { return a.own.Burned.sub(a.own.RealizedPnL) }
+func (a *Auditor) lostInAll() number {
+	return a.own.Burned.sub(a.own.RealizedPnL).add(a.own.Unrecorded.Counted)
+}
+
+// countUnrecorded adds the loss of trades that the ledger lacks to both limits.
+func (a *Auditor) countUnrecorded(t *unrecordedTrades) {
+	a.trade.fail(unrecordedLoss, "the losses include those of trades that the ledger lacks")
+	a.own.Unrecorded.Counted = a.own.Unrecorded.Counted.add(higher(t.PnL.neg(), zero))
+	if !t.LostInDay.positive() {
+		return
+	}
+	a.day.book(t.LostInDay.neg())
+	if t.LossMS > 0 {
+		a.day.advance(t.LossMS)
+	}
+}
 
 // room returns what is left of the tighter loss limit, which is the most that a buy may reserve.
 func (a *Auditor) room() number {

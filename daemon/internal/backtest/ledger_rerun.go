@@ -386,6 +386,7 @@ func (r *rerun) repeatCommand(e *event) error {
 		own.Control = controlcmd.Flatten
 	case c.Control == controlcmd.Resume && c.Names(e.pause):
 		own.Incidents = s.Incident()
+		own.Count = c.Count
 	case c.Control == controlcmd.Reduce && s.Position.Qty > 0:
 		own.KeepShare = c.KeepShare
 	}

@@ -16,8 +16,8 @@ type Config struct {
 	Mode Mode
 	// Params holds every setting that affects a decision.
 	Params core.Params
-	// NewBudget is a copy of [Machine.NewBudget].
-	NewBudget string
+	// NewBudget is true if [Machine.NewBudget] names this agent.
+	NewBudget bool
 	// Portfolio lists the agents of the manifest's file, if it has several.
 	Portfolio []agentspec.Identity
 

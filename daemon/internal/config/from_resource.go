@@ -47,7 +47,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 	c := &Config{
 		Name:          path.Join(td.Namespace, td.Name),
 		Mode:          Mode(strings.ToLower(string(s.Mode))),
-		NewBudget:     m.NewBudget,
+		NewBudget:     m.NewBudget == agentspec.IdentityOf(td).Path(),
 		FreezeAtLimit: m.FreezeAtLimit,
 		Suspended:     s.Suspend,
 		Tick: Tick{

@@ -244,6 +244,7 @@ func New(ctx context.Context, deps Deps, recovered *replay.Replayer) (*Loop, err
 		Raise:      l.raise,
 		OnOutcome:  l.noteOutcome,
 		OnLeft:     l.noteLeft,
+		NewBudget:  deps.Config.NewBudget,
 		Venue:      v,
 		Params:     &l.boot.Params,
 		Tick:       &deps.Config.Tick,

@@ -17,9 +17,9 @@ type Chain interface {
 	// Reorganized describes how the chain has undone or changed the last booked transaction. It returns
 	// "" if the transaction stands, or if the node can't tell.
 	Reorganized(ctx context.Context) string
-	// UnrecordedSince returns the block from which the wallet may have made swaps that the ledger lacks, or 0
-	// if it has made none. It uses the wallet as it was last read, and ok is false if that read has failed.
-	UnrecordedSince(ctx context.Context, seen Seen) (block uint64, ok bool)
+	// UnrecordedSince returns the wallet's swaps that the ledger lacks. It uses the wallet as it was last read,
+	// and ok is false if that read has failed.
+	UnrecordedSince(ctx context.Context, seen Seen) (found UnrecordedSwaps, ok bool)
 	// BlockTime returns the average time between blocks, or 0 while that is unknown. It makes no request.
 	BlockTime() time.Duration
 	// CheckWallet brings Obstacles up to date. held is the position in base units, or 0.
@@ -31,11 +31,22 @@ type Chain interface {
 
 // Seen is what a ledger knows of its wallet's transactions, besides the booked ones.
 type Seen struct {
-	// Ticket is the resend token of a recent tick.
+	// Ticket is the resend token of a recent tick. It is "" for a new ledger, which lacks every swap.
 	Ticket string
 	// Open is the open order and Exit the fallback exit. Each may be nil.
 	Open *core.Intent
 	Exit *core.FallbackExit
+}
+
+// UnrecordedSwaps are the swaps of a wallet that a ledger lacks.
+type UnrecordedSwaps struct {
+	// Block is the first block that may have one, or 0 if there are none.
+	Block uint64
+	// Executions has those between the agent's two tokens, oldest first. Their Cash includes the pool's fee
+	// and the gas.
+	Executions []Execution
+	// Partial is true if the node has not completed the search.
+	Partial bool
 }
 
 // Obstacles describes each thing that would prevent a swap, or has "" for it. Amounts are in gwei and in

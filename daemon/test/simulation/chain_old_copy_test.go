@@ -13,20 +13,31 @@ import (
 )
 
 // whileStopped calls f between two processes of the daemon.
-func (r chainRun) whileStopped(f func()) {
-	r.stop()
-	for r.process != nil {
-		r.sleep(100 * time.Millisecond)
+func (w *world) whileStopped(f func()) {
+	w.stop()
+	for w.process != nil {
+		w.sleep(100 * time.Millisecond)
 	}
 	f()
-	r.pass(5 * time.Second)
+	w.pass(5 * time.Second)
 }
 
 // applyAll applies the events of a script.
-func (r chainRun) applyAll(events string) {
+func (w *world) applyAll(events string) {
 	for field := range strings.FieldsSeq(events) {
 		name, arg, _ := strings.Cut(field, "=")
-		r.apply(event{name, arg})
+		w.apply(event{name, arg})
+	}
+}
+
+// backUp copies the data folder. The result puts that copy back, and can be called once.
+func (w *world) backUp() (restore func()) {
+	backup := filepath.Join(w.dir, "backup")
+	w.whileStopped(func() { check(os.CopyFS(backup, os.DirFS(w.dataDir()))) })
+	return func() {
+		check(os.RemoveAll(w.dataDir()))
+		check(os.Rename(backup, w.dataDir()))
+		check(os.Chmod(filepath.Join(w.ledgerDir(), "ledger.key"), 0o600))
 	}
 }
 
@@ -47,14 +58,9 @@ func TestOldDataFolderOnAChainBlocksBuysButNotExits(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			unjudged := func(w *world) { w.invariants = nil } // They assume a ledger that has every order.
 			runOnChain(t, blockTimes[0], c.copied, unjudged, func(r chainRun) {
-				backup := filepath.Join(r.dir, "backup")
-				r.whileStopped(func() { check(os.CopyFS(backup, os.DirFS(r.dataDir()))) })
+				restore := r.backUp()
 				r.applyAll(c.lacked)
-				r.whileStopped(func() {
-					check(os.RemoveAll(r.dataDir()))
-					check(os.Rename(backup, r.dataDir()))
-					check(os.Chmod(filepath.Join(r.ledgerDir(), "ledger.key"), 0o600))
-				})
+				r.whileStopped(restore)
 				r.applyAll(c.afterwards)
 				r.expectHistory(c.history)
 				r.expectMessage(`wallet has sent a transaction that this agent had not recorded, in block \d+ or later`)

@@ -19,7 +19,7 @@ import (
 // of the agents in its own file are no obstacle, because those still count.
 func CheckBudget(c *config.Config) error {
 	own := agentspec.IdentityOf(c.Resource)
-	if own.Mode != agentspec.Live || c.NewBudget == own.Path() || mayHoldLedger(LedgerOf(c)) {
+	if own.Mode != agentspec.Live || c.NewBudget || mayHoldLedger(LedgerOf(c)) {
 		return nil
 	}
 	var losses []string
@@ -52,7 +52,7 @@ func (a *Agent) lossWithKeyOf(c *config.Config) string {
 		return ""
 	}
 	inDay := head.State.Losses.Lost()
-	inAll := max(head.State.Burned-head.State.RealizedPnL, 0)
+	inAll := max(head.State.LostInAll(), 0)
 	if inDay == 0 && inAll == 0 {
 		return ""
 	}

@@ -30,9 +30,9 @@ const (
 type Request struct {
 	Control controlcmd.Name `json:"verb,omitempty"`
 	// Argument is the reason for a halt, or the comma-separated incidents that a resume ends. A resume
-	// without one ends the current pause, flatten or halt, and no quarantine. For a reduce, it is a
-	// controlcmd.Reduction, and for a keep-coins a controlcmd.Position. A flatten may have
-	// controlcmd.UnlessHalted.
+	// without one ends the current pause, flatten or halt, and no quarantine. It may also have
+	// controlcmd.NewBudget. For a reduce, it is a controlcmd.Reduction, and for a keep-coins a
+	// controlcmd.Position. A flatten may have controlcmd.UnlessHalted.
 	Argument string `json:"argument,omitempty"`
 	// Serial is set if the same control command was also sent as an annotation, and is that annotation's
 	// serial number. Only the copy that arrives first is applied.
@@ -62,7 +62,11 @@ func (o *Request) Command(s *core.State) core.Command {
 	case o.Control == controlcmd.Halt:
 		c.Halt = o.Argument
 	case o.Control == controlcmd.Resume:
-		c.Incidents = cmp.Or(o.Argument, s.Incident()) // never the quarantine's
+		incidents, newBudget := controlcmd.ParseResume(o.Argument)
+		c.Incidents = cmp.Or(incidents, s.Incident()) // never the quarantine's
+		if found := s.UnrecordedLosses.Found; found.HasLoss() && c.Names(s.Incident()) && !newBudget {
+			c.Count = found
+		}
 	}
 	return c
 }

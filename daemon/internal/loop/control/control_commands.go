@@ -161,6 +161,12 @@ func (h *Handler) resume(c *core.Command, before *core.State) (r response) {
 	if ended && (before.Latch.Flattened || before.Latch.Paused) {
 		text = append(text, "the pause has ended")
 	}
+	switch {
+	case c.Count.HasLoss():
+		text = append(text, "the loss limits now count "+h.units.UnrecordedLoss(c.Count))
+	case ended && before.UnrecordedLosses.Found.HasLoss():
+		text = append(text, "the loss limits don't count the unrecorded trades")
+	}
 	r.Done = len(text) > 0
 	cause := v1alpha1.FaultReason(string(h.State.Quarantine.Reason))
 	switch q := &h.State.Quarantine; {

@@ -107,7 +107,7 @@ func (h *Handler) StopIfUnrecorded(ms int64) error {
 	if order.ID == "" {
 		return nil
 	}
-	c := core.Command{Unrecorded: true, OrderID: order.Name()}
+	c := core.Command{Unrecorded: true, OrderID: order.Name(), Found: order.Trades, FoundUntilMS: order.UntilMS}
 	if order.Halts {
 		h.halt = fmt.Sprintf("the exchange has the sell %s of this position, which the ledger lacks and can't book. "+
 			"Cancel the agent's open orders, and make sure that the account holds the ledger's position of %s",

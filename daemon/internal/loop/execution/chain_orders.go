@@ -27,25 +27,29 @@ func (e *Executor) followChain() {
 }
 
 // ExpectWallet makes the next poll or tick compare the wallet with ticket, which is the resend token of one
-// of the ledger's last ticks.
-func (e *Executor) ExpectWallet(ticket string) { e.startup.ticket = ticket }
+// of the ledger's last ticks. A new ledger has none, and lacks all of the wallet's swaps. Call Reconcile first.
+func (e *Executor) ExpectWallet(ticket string) {
+	s := &e.startup
+	s.ticket = ticket
+	s.walletDue = ticket != "" || s.firstLedger
+}
 
 // compareWallet sets Unrecorded if the wallet has made swaps that the ledger lacks. It leaves half of the time
 // for reads to a sale, and holds back no order.
 func (e *Executor) compareWallet(ctx context.Context) {
 	s := &e.startup
 	chain, ok := e.Venue.(venue.Chain)
-	if !ok || s.ticket == "" {
+	if !ok || !s.walletDue {
 		return
 	}
-	ctx, cancel := e.Clock.WithTimeout(ctx, min(chainProbeTimeout, e.readTimeout()/2))
+	search, cancel := e.Clock.WithTimeout(ctx, min(chainProbeTimeout, e.readTimeout()/2))
 	defer cancel()
-	block, ok := chain.UnrecordedSince(ctx, venue.Seen{Ticket: s.ticket, Open: e.State.Open, Exit: e.State.Fallback})
-	if ok {
-		s.ticket = ""
-	}
-	if block > 0 {
-		s.unrecorded = Unrecorded{ID: core.FromBlock + strconv.FormatUint(block, 10)}
+	found, ok := chain.UnrecordedSince(search, venue.Seen{Ticket: s.ticket, Open: e.State.Open, Exit: e.State.Fallback})
+	s.walletDue = !ok
+	if found.Block > 0 {
+		swaps := Unrecorded{ID: core.FromBlock + strconv.FormatUint(found.Block, 10)}
+		s.unrecorded = e.withTrades(swaps, found.Executions, e.bidFor(ctx, found.Executions))
+		s.unrecorded.Trades.Partial = s.unrecorded.Trades.Partial || found.Partial
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/internal/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/internal/sys/logging"
 	"github.com/taudaemon/taudaemon/daemon/internal/venue"
@@ -26,7 +27,7 @@ import (
 //   - A sell that fits the position is adopted: see core.Params.Adoption. The usual query then
 //     books it.
 //   - A sell with the position's tag that does not fit halts the daemon. It may have sold the position.
-//   - Any other order belongs to a trade that the ledger lacks, and is passed over.
+//   - Any other order belongs to a trade that the ledger lacks. Only its result is kept: see unrecorded_losses.go.
 //
 // The stop keeps its ID when it is moved or sells. So the ledger also lacks an order if its own stop shows
 // terms that a daemon may have given it, and that no record has.
@@ -89,6 +90,9 @@ type comparison struct {
 	// listed is true once the list is read. orders is the part that is left to compare.
 	listed bool
 	orders []venue.Listed
+	// strays has the fills in that list that the ledger can't book, and bid is the price of their unsold coins.
+	strays []venue.Execution
+	bid    fixed.Value
 	// lacked is the ID of the latest venue order that the ledger lacked, and that was adopted or
 	// skipped as unfilled. It is "" if there is none.
 	lacked string
@@ -108,7 +112,7 @@ func (e *Executor) beginComparison(r *replay.Replayer, b *core.Boot, incomplete 
 		since:    cmp.Or(r.SettledMS, replay.SettledAtFirstBoot(e.Clock.Wall().UnixMilli())) + 1,
 		known:    slices.Clone(r.OrderIDs),
 		ordinary: !incomplete,
-		isNew:    r.IsNew() && !e.Exposed(),
+		isNew:    s.firstLedger,
 		why:      "the exchange may need time to show new orders",
 	}
 	writtenMS := max(r.SettledMS, r.State.Covered.MS)
@@ -191,6 +195,10 @@ type Unrecorded struct {
 	ID string
 	// Halts is true if the order may have sold the position, and could not be booked.
 	Halts bool
+	// Trades is the result of all orders that the ledger lacks, and UntilMS the time of their newest fill: see
+	// unrecorded_losses.go.
+	Trades  core.UnrecordedTrades
+	UntilMS int64
 }
 
 // Unrecorded returns the order for which the daemon must pause or halt. Startup reconciliation then
@@ -235,8 +243,14 @@ func (e *Executor) compareOrders(r *Reply) error {
 		if s.fromArchive || s.since == s.earliest {
 			s.orders = sinceNewest(s.orders, s.placed)
 		}
+		s.strays = e.strayExecutions(s.orders)
+		s.bid = r.bid
 	}
-	return e.adoptNext(r)
+	err := e.adoptNext(r)
+	if s.unrecorded.ID != "" {
+		s.unrecorded = e.withTrades(s.unrecorded, s.strays, s.bid)
+	}
+	return err
 }
 
 // skipsList reports whether a position has waited long enough for a list that has failed with err. No

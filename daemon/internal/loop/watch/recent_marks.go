@@ -49,8 +49,8 @@ func (w *Watch) steadyFall(now Mark, stepMS, waitMS int64) fixed.Value {
 		if now.MS-earlier.MS < stepMS {
 			continue
 		}
-		// An overflow gives 0.
-		loss, _ := fixed.MulDiv(earlier.Price-now.Price, fixed.Value(waitMS), fixed.Value(now.MS-earlier.MS), fixed.Floor)
+		tookMS := fixed.Value(now.MS - earlier.MS)
+		loss, _ := fixed.MulDiv(earlier.Price-now.Price, fixed.Value(waitMS), tookMS, fixed.Floor) // 0 on an overflow
 		fall = min(fall, loss)
 		now = earlier
 		steps++

@@ -227,7 +227,7 @@ func TestRecentHighCoversHalfAMinuteOfAPositionInAPool(t *testing.T) {
 		{name: "the highest is 30 s old", ms: 35_000, want: "105"},
 		{name: "it is older", ms: 35_001, want: "101"},
 		{name: "no mark is recent", ms: 50_001, want: "0"},
-		{name: "the clock was set back", ms: 4_999, want: "0"},
+		{name: "the clock was set back", ms: -1, want: "0"},
 		{name: "an exchange", ms: 20_000, exchange: true, want: "0"},
 		{name: "no position", ms: 20_000, flat: true, want: "0"},
 	} {

@@ -80,9 +80,20 @@ func (v *Venue) listed(ctx context.Context, ms int64, need Need) (all []venue.Li
 			o.Trigger = o.Limit
 		}
 		o.Agent = s.Err == nil && IsAgentID(r.ID) && (r.isStop() || r.Type == Limit)
+		o.Execution = r.execution(o.Limit)
 		all = append(all, o)
 	}
 	return all, err
+}
+
+// execution returns the order's fills. If their cost is missing, they are valued at limit, which is their worst price.
+func (r *OrderReport) execution(limit fixed.Value) venue.Execution {
+	x := venue.Execution{MS: r.endedAt(), Side: r.Side}
+	x.Qty, _ = r.Executed.Exact() // 0 if it can't be read
+	if x.Cash, _ = r.Cost.Down(); x.Cash <= 0 {
+		x.Cash, _ = x.Qty.Mul(limit, fixed.Floor) // 0 on an overflow
+	}
+	return x
 }
 
 // plainRef matches an exchange's order ID that may be recorded. It is too short for a credential.

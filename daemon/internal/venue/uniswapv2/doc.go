@@ -45,7 +45,7 @@
 // log of its transfers. Such a transaction may still be mined later, and revert. The ledger keeps
 // its hash, and its gas is booked with the next transaction.
 //
-// A start compares the wallet with the ledger, which may be an old copy: see unrecorded_swaps.go.
+// A start compares the wallet with the ledger, which may be new or an old copy: see unrecorded_swaps.go.
 //
 // # Deadline, gas and fills
 //

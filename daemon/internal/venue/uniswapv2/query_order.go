@@ -380,10 +380,7 @@ func (v *Venue) transfers(ctx context.Context, token common.Address, from, final
 	for span := uint64(logsAtOnce); from <= final; {
 		to := min(from+span-1, final)
 		var logs []logEntry
-		err := v.client.Do(ctx, &evm.Call{Method: "eth_getLogs", Result: &logs, Args: []any{map[string]any{
-			"fromBlock": evm.Tag(from), "toBlock": evm.Tag(to), "address": token,
-			"topics": []common.Hash{transferTopic, common.BytesToHash(v.market.account[:])},
-		}}})
+		err := v.client.Do(ctx, v.paymentsCall(token, from, to, &logs))
 		if evm.Refused(err) && span > 1 {
 			span /= 10
 			continue
@@ -398,4 +395,12 @@ func (v *Venue) transfers(ctx context.Context, token common.Address, from, final
 		upTo(from)
 	}
 	return nil
+}
+
+// paymentsCall lists the transfers of the token from the account in these blocks.
+func (v *Venue) paymentsCall(token common.Address, from, to uint64, into *[]logEntry) *evm.Call {
+	return &evm.Call{Method: "eth_getLogs", Result: into, Args: []any{map[string]any{
+		"fromBlock": evm.Tag(from), "toBlock": evm.Tag(to), "address": token,
+		"topics": []common.Hash{transferTopic, common.BytesToHash(v.market.account[:])},
+	}}}
 }

@@ -37,6 +37,8 @@ type logEntry struct {
 	Topics  []common.Hash  `json:"topics"`
 	Data    hexutil.Bytes  `json:"data"`
 	TxHash  common.Hash    `json:"transactionHash"`
+	// BlockNumber only orders a search.
+	BlockNumber hexutil.Uint64 `json:"blockNumber"`
 }
 
 // UnmarshalJSON implements json.Unmarshaler. It rejects an entry that lacks a field: a transfer

@@ -2,7 +2,7 @@ package uniswapv2
 
 import (
 	"context"
-	"errors"
+	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 
@@ -18,16 +18,25 @@ import (
 // Otherwise the wallet's payments since that block are searched for a swap as an agent makes it. So an
 // approval or a transfer by the owner changes nothing. If the node can't complete the search, the
 // transactions count as swaps.
+//
+// A new ledger searches the last venue.LookBack. If the node can't do that, it pauses unless the wallet looks
+// unused, because most nodes limit such a search, and every first start would pause.
+
+// approvals is how many transactions a wallet has sent before its first buy: one approval for each token.
+const approvals = 2
 
 // UnrecordedSince implements venue.Chain.
-func (v *Venue) UnrecordedSince(ctx context.Context, seen venue.Seen) (block uint64, ok bool) {
+func (v *Venue) UnrecordedSince(ctx context.Context, seen venue.Seen) (found venue.UnrecordedSwaps, ok bool) {
 	w := v.wallet
-	if w == nil {
-		return 0, false
+	switch {
+	case w == nil:
+		return found, false
+	case seen.Ticket == "":
+		return v.earlierSwaps(ctx, w), true
 	}
 	last, err := parseTicket(seen.Ticket)
 	if err != nil || last.venue != v.market.fingerprint() { // The ticket may be of another wallet.
-		return 0, true
+		return found, true
 	}
 	next := max(last.nonce, nonceAfter(seen.Open))
 	booked := v.booked().Receipt
@@ -39,17 +48,28 @@ func (v *Venue) UnrecordedSince(ctx context.Context, seen venue.Seen) (block uin
 	}
 	from := max(last.block, booked.Block) + 1
 	if w.nonce <= next {
-		return 0, true
+		return found, true
 	}
-	isUnrecorded := func(tx *sentTx) bool {
+	search := swapSearch{from: from, to: uint64(w.head.Number), splits: true, matches: func(tx *sentTx) bool {
 		return uint64(tx.Nonce) >= next && tx.isSwap() && !v.isExit(tx, seen.Exit)
+	}}
+	return v.findSwaps(ctx, search), true
+}
+
+// earlierSwaps is UnrecordedSince for a new ledger.
+func (v *Venue) earlierSwaps(ctx context.Context, w *wallet) venue.UnrecordedSwaps {
+	if w.nonce == 0 {
+		return venue.UnrecordedSwaps{}
 	}
-	for _, token := range []common.Address{v.market.quote, v.market.base} {
-		if found, err := v.hasPaid(ctx, token, from, uint64(w.head.Number), isUnrecorded); found || err != nil {
-			return from, true
-		}
+	head := uint64(w.head.Number)
+	blocks := uint64(venue.LookBack / max(v.blockTime, time.Millisecond))
+	used := w.nonce > approvals || w.base.Sign() > 0
+	search := swapSearch{from: head - min(blocks, head) + 1, to: head, splits: used, matches: (*sentTx).isSwap}
+	found := v.findSwaps(ctx, search)
+	if !used && len(found.Executions) == 0 {
+		return venue.UnrecordedSwaps{}
 	}
-	return 0, true
+	return found
 }
 
 // nonceAfter returns the first nonce that an open order does not account for, or 0 if open is nil. A buy
@@ -68,28 +88,11 @@ func nonceAfter(open *core.Intent) uint64 {
 	return t.nonce + 1
 }
 
-// hasPaid reports whether a matching transaction in these blocks has spent the token from the account.
-func (v *Venue) hasPaid(
-	ctx context.Context, token common.Address, from, to uint64, matches func(*sentTx) bool,
-) (bool, error) {
-	var hashes []common.Hash
-	err := v.transfers(ctx, token, from, to, func(tx common.Hash) { hashes = append(hashes, tx) }, func(uint64) {})
-	if err != nil {
-		return false, err
-	}
-	for _, hash := range hashes {
-		if tx, err := v.sentTx(ctx, hash); err != nil || matches(tx) {
-			return err == nil, err
-		}
-	}
-	return false, nil
-}
-
 // sentTx returns a transaction. It fails if the node does not know it.
 func (v *Venue) sentTx(ctx context.Context, hash common.Hash) (tx *sentTx, err error) {
 	err = v.client.Do(ctx, &evm.Call{Method: "eth_getTransactionByHash", Args: []any{hash}, Result: &tx})
 	if err == nil && tx == nil {
-		err = errors.New("the node lacks the transaction")
+		err = errNotIndexed
 	}
 	return tx, err
 }

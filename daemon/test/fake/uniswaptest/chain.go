@@ -28,6 +28,8 @@ type Node struct {
 	Lag     int
 	// IndexLag is how many more blocks have no receipts and no logs yet.
 	IndexLag int
+	// LogRange is the most blocks that one search for logs may cover, or 0 for no limit.
+	LogRange uint64
 	// Arbitrage, if set, changes the pool at the start of each block.
 	Arbitrage func(*State)
 	// Now dates a transaction's arrival.

@@ -139,7 +139,11 @@ func (n *Node) result(q request) any {
 		_, receipt := n.find(indexed, decoded[common.Hash](q.Params[0]))
 		return receipt
 	case "eth_getLogs":
-		return n.payments(indexed, decoded[message](q.Params[0]))
+		search := decoded[message](q.Params[0])
+		if n.LogRange > 0 && uint64(search.ToBlock-search.FromBlock) >= n.LogRange {
+			return errors.New("the block range is too large")
+		}
+		return n.payments(indexed, search)
 	}
 	return errors.New("method not found")
 }

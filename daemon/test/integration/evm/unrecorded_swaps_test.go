@@ -17,8 +17,8 @@ func TestOnlySwapsThatTheLedgerLacksAreUnrecorded(t *testing.T) {
 	expect := func(ctx context.Context, name string, seen venue.Seen, want bool) {
 		t.Helper()
 		c.v.Account(c.ctx)
-		if block, ok := c.v.UnrecordedSince(ctx, seen); !ok || (block > 0) != want {
-			t.Errorf("%s: want an unrecorded swap: %t, got the block %d and %t", name, want, block, ok)
+		if found, ok := c.v.UnrecordedSince(ctx, seen); !ok || (found.Block > 0) != want {
+			t.Errorf("%s: want an unrecorded swap: %t, got %+v and %t", name, want, found, ok)
 		}
 	}
 	mine := func(o venue.Order) core.ChainState {
@@ -33,7 +33,10 @@ func TestOnlySwapsThatTheLedgerLacksAreUnrecorded(t *testing.T) {
 	buy := c.order(core.Buy, "7", "102")
 	seen := venue.Seen{Ticket: buy.ResendToken}
 	expect(noNode, "no transaction", seen, false)
+	expect(c.ctx, "a new ledger and only approvals", venue.Seen{}, false)
 	bought := mine(buy)
+	expect(c.ctx, "a new ledger and a buy", venue.Seen{}, true)
+	expect(noNode, "a new ledger and a search that fails", venue.Seen{}, true)
 	expect(c.ctx, "a buy", seen, true)
 	expect(c.ctx, "another wallet", venue.Seen{Ticket: strings.Replace(seen.Ticket, "venue=", "venue=0", 1)}, false)
 	openBuy := venue.Seen{Ticket: seen.Ticket, Open: &core.Intent{Action: buy.Action}}
