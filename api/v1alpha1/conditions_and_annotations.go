@@ -81,6 +81,8 @@ const (
 	// ReasonNoCandles (Healthy, CanBuy): the strategy can't be asked, because the exchange's
 	// candles do not arrive.
 	ReasonNoCandles = "NoCandles"
+	// ReasonCandlesLate (Healthy, CanBuy): the exchange's candles arrive too late for a buy.
+	ReasonCandlesLate = "CandlesLate"
 	// ReasonNoReport: the pod has not reported yet.
 	ReasonNoReport = "NoReport"
 	// ReasonNoArchivedHead (LedgerConsistent): the operator checks the ledger once its first

@@ -51,9 +51,9 @@ func (r *Report) Problem(codes ...string) *Problem {
 	return nil
 }
 
-// NoSignals returns why the strategy gives no signals, or nil.
+// NoSignals returns why the strategy gives no signals that can buy, or nil.
 func (r *Report) NoSignals() *Problem {
-	return r.Problem(ReasonStrategyDown, ReasonNoCandles, ReasonMarketNotListed)
+	return r.Problem(ReasonStrategyDown, ReasonNoCandles, ReasonCandlesLate, ReasonMarketNotListed)
 }
 
 // needsFixFor reports whether a problem that needs a fix has lasted that long, on the daemon's clock.

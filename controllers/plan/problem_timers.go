@@ -142,7 +142,8 @@ func (t *Tracked) mayOutlastRestart(r *v1alpha1.Report) bool {
 
 // wouldBeListedIn reports whether the daemon that sent r has had the chance to find the problem.
 func (t *Tracked) wouldBeListedIn(r *v1alpha1.Report) bool {
-	concernsStrategy := t.Code == v1alpha1.ReasonStrategyDown || t.Code == v1alpha1.ReasonNoCandles
+	concernsStrategy := t.Code == v1alpha1.ReasonStrategyDown || t.Code == v1alpha1.ReasonNoCandles ||
+		t.Code == v1alpha1.ReasonCandlesLate
 	if concernsStrategy && r.StrategyStarting {
 		return false
 	}

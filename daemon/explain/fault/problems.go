@@ -24,6 +24,7 @@ const (
 	StrategyDown       Code = "StrategyDown"
 	SecretUnusable     Code = "SecretUnusable"
 	NoCandles          Code = "NoCandles"
+	CandlesLate        Code = "CandlesLate"
 	SourceDown         Code = "SourceDown"
 	DiskLow            Code = "DiskLow"
 	ArchiveFailing     Code = "ArchiveFailing"
@@ -290,8 +291,17 @@ var problems = map[Code]Row{
 		Consequence: noSignals,
 		Cause:       "its strategy gets no candles from the exchange",
 		Remedy:      "check the network and spec.strategy.candles",
+		Explains:    []Code{CandlesLate},
 		Notify:      AtOnce,
 		Outage:      Symptom,
+	},
+	CandlesLate: {
+		Consequence: buysNothing,
+		Cause:       "the exchange delivers its candles too late",
+		Remedy:      "if this lasts, name another exchange in spec.strategy.candles, or use a longer spec.tick.interval",
+		Notify:      AtOnce,
+		Help: "Two candles in a row arrived more than one interval after their close, or before the candle of " +
+			"an entry in `strategy.series`. The strategy still gets them, and its exits still sell.",
 	},
 	SignalRefused: {
 		Consequence: Consequence{Clause: "the last webhook had no effect"},

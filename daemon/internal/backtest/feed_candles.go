@@ -26,6 +26,8 @@ type candleFeed struct {
 	atOpen bool
 	// checksGaps is true if it matters for a burn whether a stop check or a tick sells: see checkGap.
 	checksGaps bool
+	// latencyMS is venue.paper.latency.
+	latencyMS int64
 	// closed counts the candles that have closed. The one at that index is forming.
 	closed int
 	// price is the market's price now. Orders fill at it.
@@ -101,6 +103,9 @@ func (f *candleFeed) play(ctx context.Context, l *loop.Loop, c *candle.Candle, s
 		_ = l.Between(ctx) // the next tick returns the error
 	}
 	f.forming = false
+	if s.Protected() { // A stop order that is still on its way must arrive before the candle's low.
+		f.now = max(f.now, min(f.now+f.latencyMS, end-1))
+	}
 	f.fillExchangeStop(ctx, l, c, s)
 }
 

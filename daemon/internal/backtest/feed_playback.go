@@ -49,6 +49,7 @@ func newFeed(c *config.Config, o *Options, b *book) (f feed, candles proposal.Ca
 		return &tradeFeed{sources: s, rows: o.Data.Rows, step: c.Tick.Interval.Milliseconds()}, nil
 	}
 	byCandle := &candleFeed{sources: s, data: o.Data, book: b, atOpen: o.Strategy != nil && c.Strategy.Every <= 1}
+	byCandle.latencyMS = c.Venue.Paper.Latency.Milliseconds()
 	byCandle.checksGaps = byCandle.atOpen && c.Params.BurnShareBps > 0 && loop.ChecksPerTick(&c.Tick) > 0
 	if byCandle.atOpen {
 		candles = byCandle

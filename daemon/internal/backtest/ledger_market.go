@@ -63,6 +63,7 @@ func (m *recordedMarket) reach(price fixed.Value) {
 	}
 	m.latest = core.Reading{MS: now, Quotes: quotes}
 	m.gapSinceMS = 0
+	m.Venue.SetOwnBid(0)
 	m.Venue.SetPrice(price, price)
 }
 
@@ -128,6 +129,13 @@ func (m *recordedMarket) awaitsCandles() bool { return m.gapSinceMS > 0 && m.scr
 func (m *recordedMarket) SetPrice(bid, ask fixed.Value) {
 	if bid <= 0 || !m.awaitsCandles() {
 		m.Venue.SetPrice(bid, ask)
+	}
+}
+
+// SetOwnBid implements venue.Simulator.
+func (m *recordedMarket) SetOwnBid(bid fixed.Value) {
+	if bid == 0 || !m.awaitsCandles() {
+		m.Venue.SetOwnBid(bid)
 	}
 }
 

@@ -319,7 +319,7 @@ func TestPaperVenueThatFillsNoBuyGetsAWarning(t *testing.T) {
 	for paper, want := range map[string]string{
 		"slippageBps: 20, latency: 10s": "",
 		"slippageBps: 21":               "spec.venue.paper.slippageBps",
-		"latency: 10001ms":              "spec.venue.paper.latency",
+		"latency: 10m":                  "",
 	} {
 		c := configtest.New(t, config.Machine{}, quantity, limits, "venue: {paper: {"+paper+"}}")
 		got, _, _ := strings.Cut(strings.Join(c.Warnings[1:], "\n"), ":") // the first is about simulated prices
@@ -416,5 +416,20 @@ func TestExchangeGetsAStopAndOnlyALiveOneLendsItsTicker(t *testing.T) {
 		}) {
 			t.Errorf("%s: expected a source named %s, found %+v", name, c.source, got.Oracle.Sources)
 		}
+	}
+}
+
+func TestPaperSourceIsTheOneOfTheVenuesExchange(t *testing.T) {
+	const ticker = "oracle: {sources: [{name: a, http: {url: 'https://api.kraken.com/t', price: $.p}}]}"
+	const exchanges = "oracle: {exchanges: [Coinbase, Binance]}"
+	for _, c := range [][3]string{
+		{exchanges, "venue: {binance: {}}", "binance"},
+		{exchanges, "venue: {binance: {environment: US}}", ""},
+		{exchanges, "venue: {kraken: {}}", ""},
+		{exchanges, "", ""},
+		{ticker, "venue: {kraken: {}}", "a"},
+	} {
+		got := configtest.New(t, config.Machine{}, quantity, "market: ETH/USDT", c[0], c[1]).Oracle.PaperSource
+		expect(t, c[0]+" "+c[1], got, c[2])
 	}
 }

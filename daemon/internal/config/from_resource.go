@@ -44,6 +44,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 		return nil, err
 	}
 	e := agentspec.Effective(s)
+	sources := newSources(s, &m)
 	c := &Config{
 		Name:          path.Join(td.Namespace, td.Name),
 		Mode:          Mode(strings.ToLower(string(s.Mode))),
@@ -64,10 +65,11 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 			SecretsDir: m.SecretsDir,
 		},
 		Oracle: Oracle{
-			Sources:     newSources(s, &m),
+			Sources:     sources,
 			MaxAge:      duration(s.Oracle.MaxAge),
 			Digest:      sourcesDigest(td),
 			VenueSource: venueSource(s),
+			PaperSource: paperSource(s, sources),
 		},
 		Strategy: newStrategy(agentspec.Strategy(s), &m, duration(e.Tick.Deadline)),
 		Hours:    hours,
@@ -256,10 +258,6 @@ func paperWarnings(c *Config) (all []string) {
 	if limit := c.Params.Costs.SlippageBps; paper.SlippageBps > limit {
 		all = append(all, fmt.Sprintf("spec.venue.paper.slippageBps: %d is above spec.economics.slippageBpsLimit, "+
 			"which is %d, so every buy is rejected", paper.SlippageBps, limit))
-	}
-	if life := c.Tick.OrderLife(); paper.Latency > life {
-		all = append(all, fmt.Sprintf("spec.venue.paper.latency: %v is longer than the %v for which an order is "+
-			"valid, so every buy expires; lower it, or raise spec.tick.deadline", paper.Latency, life))
 	}
 	return all
 }

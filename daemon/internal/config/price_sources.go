@@ -25,6 +25,8 @@ type Oracle struct {
 	Digest string
 	// VenueSource names the source that is the live venue's own ticker; empty if none is.
 	VenueSource string
+	// PaperSource names the source that quotes the exchange of a Paper agent; empty if none does.
+	PaperSource string
 	// Sources of the price, 1 to 16, in the configured order, with unique names.
 	Sources []Source
 }
@@ -220,6 +222,22 @@ func venueSource(s *v1alpha1.TauDaemonSpec) string {
 	for _, exchange := range s.Oracle.Exchanges {
 		if strings.EqualFold(string(exchange), account.Field) {
 			return account.Field
+		}
+	}
+	return ""
+}
+
+// paperSource returns Oracle.PaperSource: the first source that has the exchange's name, or that asks
+// the host which would take the orders. Binance.US has other prices than the source named binance.
+func paperSource(s *v1alpha1.TauDaemonSpec, sources []Source) string {
+	account := s.Venue.Exchange()
+	if s.Mode == v1alpha1.ModeLive || account == nil {
+		return ""
+	}
+	for _, source := range sources {
+		named := strings.EqualFold(source.Name, account.Field) && !account.US
+		if named || source.HTTP != nil && strings.HasPrefix(source.HTTP.URL, account.URL+"/") {
+			return source.Name
 		}
 	}
 	return ""

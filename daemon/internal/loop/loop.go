@@ -250,6 +250,8 @@ func New(ctx context.Context, deps Deps, recovered *replay.Replayer) (*Loop, err
 		Tick:       &deps.Config.Tick,
 		Clock:      &l.Clock,
 		Log:        deps.Log,
+
+		PaperLatency: deps.Config.Venue.Paper.Latency,
 	})
 	if deps.Archive != nil {
 		l.Executor.AwaitArchive = deps.Archive.Await

@@ -183,6 +183,7 @@ func (p *prices) assess(obs *core.Observation, agreed guard.Consensus, facts *co
 	p.noteReading(r, agreed, facts.Fresh.OK, facts.PriceConfirmed())
 	if facts.Fresh.OK {
 		obs.Fall = p.fall(obs.MS, facts.Price)
+		p.simulateOwnBid(r)
 		p.executor.SetPrice(facts.Fresh.Median, facts.Fresh.Spread)
 	} else {
 		p.simulate(r, agreed)
@@ -254,6 +255,7 @@ func simulatedBid(r core.Reading, agreed guard.Consensus) fixed.Value {
 // simulate passes a reading's market price and spread to a simulated venue. Two sources that disagree give it no
 // bid, because either may be frozen. A streamed reading never takes the bid away: see simulatedBid.
 func (p *prices) simulate(r core.Reading, agreed guard.Consensus) {
+	p.simulateOwnBid(r)
 	if fresh := agreed.Freshness(); fresh.OK {
 		p.executor.SetPrice(fresh.Median, fresh.Spread)
 		return
@@ -264,5 +266,25 @@ func (p *prices) simulate(r core.Reading, agreed guard.Consensus) {
 	}
 	if bid = cmp.Or(bid, r.Bid); bid > 0 || !r.Streamed {
 		p.executor.SetPrice(bid, 0)
+	}
+}
+
+// simulateOwnBid passes the bid of the exchange that a Paper agent names to its simulated venue. A wide
+// spread does not count against that bid, because books are wide in the crashes that reach a stop. A
+// streamed reading never takes the bid away, because the exchange may still answer polls.
+func (p *prices) simulateOwnBid(r core.Reading) {
+	name := p.Config.Oracle.PaperSource
+	if name == "" {
+		return
+	}
+	var bid fixed.Value
+	for i := range r.Quotes {
+		q := &r.Quotes[i]
+		if q.Source == name && q.Err == "" && q.AgeMS(r.MS) <= p.params.Freshness.MaxAgeMS[i] {
+			bid = max(q.Price, 0)
+		}
+	}
+	if bid > 0 || !r.Streamed {
+		p.executor.SetOwnBid(bid)
 	}
 }

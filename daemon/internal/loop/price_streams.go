@@ -22,6 +22,7 @@ type Streams interface {
 // checkStreams reads the streamed prices, and acts on a confirmed breach.
 func (l *Loop) checkStreams(now time.Duration) error {
 	reading, found := l.prices.readStreams()
+	l.prices.simulateOwnBid(reading)
 	breach, sell := l.prices.watch.Streamed(watch.Time(now), reading, found)
 	if !sell || l.prices.dropClosedBid(context.Background(), &reading) {
 		return nil

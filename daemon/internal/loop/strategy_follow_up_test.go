@@ -36,6 +36,8 @@ type punctualFeed struct {
 	down func() bool
 	// failure is the error of its requests while it is down, or nil if the candle is only late.
 	failure error
+	// lag is how long after its close a candle is served.
+	lag time.Duration
 }
 
 func (f *punctualFeed) Failure() error {
@@ -46,7 +48,7 @@ func (f *punctualFeed) Failure() error {
 }
 
 func (f *punctualFeed) newest() int64 {
-	return time.Now().Truncate(f.interval).Add(-f.interval).UnixMilli()
+	return time.Now().Add(-f.lag).Truncate(f.interval).Add(-f.interval).UnixMilli()
 }
 
 func (f *punctualFeed) Ready() bool            { return f.newest() > f.last && !f.down() }
@@ -71,7 +73,8 @@ func (f *punctualFeed) Closed(int64) (closed []candle.Candle, stale bool, _ erro
 	f.last = f.newest()
 	f.warm = true
 	closedAt := time.UnixMilli(f.last + step)
-	return closed, closedAt.Before(f.started) && time.Since(closedAt) > f.interval/10, nil
+	age := time.Since(closedAt)
+	return closed, age > f.interval || closedAt.Before(f.started) && age > f.interval/10, nil
 }
 
 // scriptedRun is an agent whose loop runs on the virtual clock of synctest, and its strategy. Its
@@ -91,6 +94,7 @@ type scriptedRun struct {
 	block          core.Block
 	noCandles      bool
 	candleFailure  error
+	feed           *punctualFeed
 	shown          string
 	// seen has the lines of the result by their topic.
 	seen map[string][]string
@@ -143,6 +147,8 @@ func (r *scriptedRun) noteStatus() {
 	switch o := report.NoSignals(); {
 	case o != nil && o.Code == "NoCandles":
 		shown = "no candles"
+	case o != nil && o.Code == "CandlesLate":
+		shown = o.Detail
 	case o != nil && strings.Contains(o.Detail, "raise spec.strategy.timeout and spec.tick.deadline"):
 		shown = "too slow"
 	case o != nil:
@@ -203,6 +209,7 @@ func newScriptedRun(t *testing.T, spec string) *scriptedRun {
 			return r.noCandles
 		}}
 		feed.failure = r.candleFailure
+		r.feed = feed
 		return feed
 	}
 	a.Observers = []loop.Observer{{
@@ -237,6 +244,7 @@ func (r *scriptedRun) start() {
 //	interval=1h    sets tick.interval
 //	price=100      sets the price
 //	candles=STATE  serves candles with "up", fails with "failing", and otherwise serves none
+//	lag=150s       serves each further candle that long after its close
 //	long=8s        sets the strategy's reply, here long, and the time that it takes, if any
 func (r *scriptedRun) do(word string) {
 	name, value, _ := strings.Cut(word, "=")
@@ -272,6 +280,8 @@ func (r *scriptedRun) set(name, value string) {
 		r.block = core.Block{}
 	case "price":
 		r.price = value
+	case "lag":
+		r.feed.lag, _ = time.ParseDuration(value)
 	case "candles":
 		r.noCandles = value != "up"
 		if value == "failing" {
@@ -529,5 +539,16 @@ func TestStrategyIsDownAfterTwoMinutes(t *testing.T) {
 			topics{"status": "1m0s warning, 1m20s ok"}},
 		{"slow ticks, crash", sampled + everyHour, "crash start 5m",
 			topics{"status": "0s warning, 2m0s down: it failed"}},
+	})
+}
+
+func TestLateCandlesAreUsedOrReported(t *testing.T) {
+	const everyMinute = "tick: {interval: 1m}"
+	runScripts(t, []scripted{
+		{"within an interval", everyMinute, "keep start 10s lag=25s long 5m",
+			topics{"status": "", "trades": "1m25s buy Kernel"}},
+		{"once", everyMinute, "keep start 10s lag=80s 2m40s lag=0s 6m", topics{"status": ""}},
+		{"for minutes", everyMinute, "keep start 10s lag=150s 9m lag=0s 12m",
+			topics{"status": "4m30s the latest candle arrived 2m30s after it closed, 9m2s ok"}},
 	})
 }

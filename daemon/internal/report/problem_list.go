@@ -186,6 +186,7 @@ func (r *Reporter) appendChecks(
 		r.strategyCheck(&status, secrets.Strategy),
 		check{code: fault.SecretUnusable, detail: secrets.Other},
 		r.candlesCheck(status.Strategy),
+		check{code: fault.CandlesLate, detail: status.Strategy.LateCandles},
 		r.engineCheck(&status),
 		check{code: fault.DiskLow, detail: deps.DiskFull},
 		r.archiveCheck(out.Archive),

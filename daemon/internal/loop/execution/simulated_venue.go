@@ -1,6 +1,8 @@
 package execution
 
 import (
+	"time"
+
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/internal/venue"
@@ -12,6 +14,21 @@ func (e *Executor) SetPrice(bid, spread fixed.Value) {
 	if v, ok := e.Venue.(venue.Simulator); ok {
 		v.SetPrice(bid, bid+spread)
 	}
+}
+
+// SetOwnBid is venue.Simulator.SetOwnBid, and does nothing at a real venue.
+func (e *Executor) SetOwnBid(bid fixed.Value) {
+	if v, ok := e.Venue.(venue.Simulator); ok {
+		v.SetOwnBid(bid)
+	}
+}
+
+// simulatedLatency returns how long a simulated venue takes for an order. It is 0 at a real venue.
+func (e *Executor) simulatedLatency() time.Duration {
+	if _, ok := e.Venue.(venue.Simulator); ok {
+		return e.PaperLatency
+	}
+	return 0
 }
 
 // UpdateGap brings an account that was read before SetPrice up to date. A tick reads the account and the prices

@@ -57,6 +57,7 @@ func (c *Collector) addCandles(obs *core.Observation, closed []candle.Candle, st
 	c.takeSeries(&c.latest)
 	if c.Live {
 		c.latest.LengthMS = c.IntervalMS
+		c.noteLateness(obs.MS)
 		if c.wouldBuyBack(closed[newest]) {
 			c.latest.Stale = true
 			c.latest.Late = explain.SoldSinceCandle

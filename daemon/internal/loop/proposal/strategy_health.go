@@ -16,6 +16,7 @@ import (
 //   - A slow start is not shown as an error before that.
 //   - A strategy that has no request to answer is neither starting nor down. That includes an inbox.
 //   - Candles that the exchange does not deliver are reported too, but not as the strategy's fault.
+//   - So are candles that arrive too late for a buy, if two do so in a row. One is usual in a quiet market.
 //   - A failed request for the first candles ends the start, because an outage must not change Ready.
 
 const (
@@ -51,6 +52,8 @@ type Health struct {
 	Responded bool
 	// Recent is true for NoCandles that has not lasted for downAfter yet.
 	Recent bool
+	// LateCandles says why the last candles came too late for a buy. It is "" if they did not.
+	LateCandles string
 }
 
 // remote is implemented by a Strategy that runs in another process.
@@ -73,6 +76,9 @@ type health struct {
 	failure  string
 	loading  bool
 	candles  candleWait
+	// late counts the candles in a row that came too late for a buy, and whyLate describes the last.
+	late    int
+	whyLate string
 	// startEnded is true once an outage of the candles was reported.
 	startEnded bool
 }
@@ -108,12 +114,17 @@ func (h *health) failToStart(since time.Duration, why string) {
 }
 
 // respond notes a valid response that can count.
-func (h *health) respond() { *h = health{responded: true, candles: h.candles} }
+func (h *health) respond() {
+	*h = health{responded: true, candles: h.candles, late: h.late, whyLate: h.whyLate}
+}
 
 // Health returns the strategy's present health.
 func (c *Collector) Health() Health {
 	h := &c.health
 	out := Health{Error: h.failure, Responded: h.responded}
+	if h.late > 1 {
+		out.LateCandles = h.whyLate
+	}
 	if !h.waits && h.candles.until == 0 {
 		return out
 	}
@@ -191,6 +202,20 @@ func (c *Collector) noteNoCandle(ms int64, err error) {
 	}
 	if err != nil {
 		w.cause = err
+	}
+}
+
+// noteLateness tracks whether c.latest, which a tick took at the Unix time ms, is stale because an exchange
+// was late. A candle of less than an interval ago is stale only because the daemon has just started.
+func (c *Collector) noteLateness(ms int64) {
+	if lateMS := ms - c.latest.MS - c.IntervalMS; c.latest.Stale && lateMS > c.IntervalMS {
+		late := (time.Duration(lateMS) * time.Millisecond).Round(time.Second)
+		c.latest.Late = fmt.Sprintf("the latest candle arrived %v after it closed", late)
+	}
+	c.health.whyLate = c.latest.Late
+	c.health.late++
+	if c.latest.Late == "" {
+		c.health.late = 0
 	}
 }
 

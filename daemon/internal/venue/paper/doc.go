@@ -9,7 +9,8 @@
 // A stop order rests and locks its coins until the loop reports a bid at or below its trigger. It
 // is then filled like any other order, but never below its limit. While the bid is below that, it
 // keeps resting, and it fills at its limit when the bid returns. One that would trigger on arrival
-// is rejected.
+// is rejected. That bid is the one of the exchange that the venue stands for, because a real stop
+// order knows no other. The market's bid stands in while the exchange's is unknown.
 //
 // Without a bid, the venue refuses orders, like an exchange that can't be reached. After a gap in
 // its prices, a stop order meets the candles that it has missed: see price_gaps.go.

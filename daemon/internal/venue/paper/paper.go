@@ -17,11 +17,13 @@ type Venue struct {
 	config      Config
 	base, quote fixed.Value
 	bid, ask    fixed.Value // the last ones given to SetPrice; 0 before any
-	orders      map[string]*order
-	live        []*order // in arrival order
-	ids         []string // of the last remembered orders, the oldest first
-	spare       []*order // evicted orders, whose memory is reused
-	gap         gap
+	// ownBid is the last one given to SetOwnBid. stopBid is the last bid that a stop order goes by.
+	ownBid, stopBid fixed.Value
+	orders          map[string]*order
+	live            []*order // in arrival order
+	ids             []string // of the last remembered orders, the oldest first
+	spare           []*order // evicted orders, whose memory is reused
+	gap             gap
 }
 
 // remembered is the minimum number of finished orders that the venue retains; the maximum is twice

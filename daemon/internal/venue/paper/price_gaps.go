@@ -46,7 +46,7 @@ type Missed struct {
 
 // gap is the state of that rule. Its times are those of Config.Now, in Unix milliseconds.
 type gap struct {
-	// pricedMS is when the venue last got a bid. outageMS is when a reading first had none since, or 0.
+	// pricedMS is when the stop order last got a bid. outageMS is when noBid last became true, or 0.
 	pricedMS, outageMS int64
 	noBid              bool
 	// sinceMS is the time from which the stop order has yet to meet candles, or 0. bidBefore was the bid then.
@@ -56,7 +56,8 @@ type gap struct {
 	request *task.Future[[]Candle]
 	// resumed is set from Resume until the first bid. The times are those of an earlier process until then.
 	resumed bool
-	// sold is set if the last order is a stop order that a candle has filled.
+	// sold is set if the last order is a stop order that a candle or the exchange's own bid has
+	// filled. The agent's stop checks see neither.
 	sold      bool
 	unwatched core.Unwatched
 }
@@ -84,7 +85,9 @@ func (v *Venue) Resume(s *core.State) {
 func (v *Venue) SetPrice(bid, ask fixed.Value) {
 	if v.config.Market != nil {
 		if bid > 0 {
-			v.move(bid, ask)
+			v.move(bid)
+			v.bid = bid
+			v.ask = ask
 		}
 		return
 	}
@@ -101,13 +104,36 @@ func (v *Venue) SetPrice(bid, ask fixed.Value) {
 		return
 	}
 	g.noBid = false
-	v.noteGap(now)
-	if g.sinceMS == 0 {
-		v.move(bid, ask)
-		return
-	}
 	v.bid = bid
 	v.ask = ask
+	if v.ownBid == 0 {
+		v.showStop(bid, now)
+	}
+}
+
+// SetOwnBid implements venue.Simulator.
+func (v *Venue) SetOwnBid(bid fixed.Value) {
+	now := v.advance()
+	v.ownBid = bid
+	if bid == 0 {
+		return
+	}
+	stop := v.restingStop()
+	v.showStop(bid, now)
+	if stop != nil && !stop.resting() {
+		v.gap.sold = true
+	}
+}
+
+// showStop shows a current bid to the stop order, unless that order must first meet the candles of a gap.
+func (v *Venue) showStop(bid fixed.Value, now int64) {
+	g := &v.gap
+	v.noteGap(now)
+	if g.sinceMS == 0 {
+		v.move(bid)
+		return
+	}
+	v.stopBid = bid
 	if g.request == nil {
 		candles := v.config.Candles
 		offset := v.clockOffset(now)
@@ -129,7 +155,7 @@ func (v *Venue) noteGap(now int64) {
 	if v.hasMissedPrices(now) {
 		if g.sinceMS == 0 {
 			g.sinceMS = max(g.pricedMS, stop.comes, 1)
-			g.bidBefore = cmp.Or(v.bid, g.bidBefore)
+			g.bidBefore = cmp.Or(v.stopBid, g.bidBefore)
 		}
 		g.request = nil // An earlier request lacks the end of this gap.
 	}
@@ -180,13 +206,13 @@ func (v *Venue) takeCandles(now int64) {
 	}
 	candles := g.request.Wait()
 	g.request = nil
-	if len(candles) == 0 && (g.noBid || now-g.pricedMS >= leastGapMS) {
+	if len(candles) == 0 && (g.noBid && v.ownBid == 0 || now-g.pricedMS >= leastGapMS) {
 		return
 	}
 	offset := v.clockOffset(now)
 	since := g.sinceMS + offset
 	g.sinceMS = 0
-	bid, ask := v.bid, v.ask
+	bid := v.stopBid
 	if n := len(candles); n == 0 || !near(candles[0].Open, g.bidBefore) && !near(candles[n-1].Close, bid) {
 		g.mark(core.UnwatchedGap)
 		candles = nil
@@ -206,7 +232,7 @@ func (v *Venue) takeCandles(now int64) {
 			g.sold = true
 		}
 	}
-	v.move(bid, ask)
+	v.move(bid)
 }
 
 // meet applies a candle to a stop order that was placed at the Unix time placedMS. recovers reports whether
@@ -223,7 +249,7 @@ func (v *Venue) meet(stop *order, c Candle, placedMS int64, recovers func() bool
 	case c.FromMS < placedMS: // The price was above the trigger when the order was accepted.
 		c.Open = stop.Trigger + 1
 	}
-	v.move(c.Open, c.Open)
+	v.move(c.Open)
 	next := c.High
 	if !stop.triggered && c.Low <= stop.Trigger {
 		next = stop.Trigger
@@ -234,7 +260,7 @@ func (v *Venue) meet(stop *order, c Candle, placedMS int64, recovers func() bool
 			}
 		}
 	}
-	v.move(next, next)
+	v.move(next)
 }
 
 // near reports whether a price is within sameMarketBps of a bid.

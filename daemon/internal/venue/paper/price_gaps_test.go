@@ -203,3 +203,34 @@ func TestSellIsRefusedWithoutABidAndMarksItsTrade(t *testing.T) {
 		t.Errorf("want a mark on the first trade only, got %q and %q", got.Unwatched, next.Unwatched)
 	}
 }
+
+func TestStopFollowsTheBidOfItsOwnExchange(t *testing.T) {
+	for name, c := range map[string]struct {
+		// Each reading has the exchange's bid and the market's. Readings are 40 s apart.
+		readings [][2]string
+		want     string
+	}{
+		"a dip at the exchange":        {[][2]string{{"96", "100"}, {"94.5", "100"}}, "94.5"},
+		"a dip elsewhere":              {[][2]string{{"100", "94.5"}}, ""},
+		"the exchange has no price":    {[][2]string{{"100", "100"}, {"0", "94.5"}}, "94.5"},
+		"a gap below the limit":        {[][2]string{{"70", "100"}, {"80", "100"}}, ""},
+		"a gap, and the return":        {[][2]string{{"70", "100"}, {"99", "100"}}, "94"},
+		"two sources keep disagreeing": {[][2]string{{"98", "0"}, {"97", "0"}, {"96", "0"}, {"94.5", "0"}}, "94.5"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := newGapRig(t)
+			for _, reading := range c.readings {
+				r.pass(40 * time.Second)
+				r.SetOwnBid(val(reading[0]))
+				r.bid(reading[1])
+			}
+			got := ""
+			if fills := r.Query(t.Context(), stop).Fills; len(fills) > 0 {
+				got = fills[0].Price.String()
+			}
+			if got != c.want || len(r.asked) > 0 {
+				t.Errorf("%s: want the fill %q without candles, got %q and %v", name, c.want, got, r.asked)
+			}
+		})
+	}
+}

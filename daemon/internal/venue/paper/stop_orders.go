@@ -18,9 +18,9 @@ func (v *Venue) acceptStop(o *order) {
 				o.Side, o.Qty, o.Trigger))
 	case o.Qty > free:
 		v.reject(o, fmt.Sprintf("insufficient balance: %s base is available", free))
-	case v.bid > 0 && v.bid <= o.Trigger:
+	case v.stopBid > 0 && v.stopBid <= o.Trigger:
 		o.wouldTrigger = true
-		v.reject(o, fmt.Sprintf("the price %s has reached the trigger %s already", v.bid, o.Trigger))
+		v.reject(o, fmt.Sprintf("the price %s has reached the trigger %s already", v.stopBid, o.Trigger))
 	default:
 		o.rest()
 	}
@@ -53,12 +53,11 @@ func (v *Venue) restingStop() *order {
 	return nil
 }
 
-// move sets the market's bid and ask. A stop order whose trigger is at or above the bid becomes
-// a limit order. Below its limit it rests, and it fills at that limit once the bid returns.
-func (v *Venue) move(bid, ask fixed.Value) {
+// move shows a bid to the stop order. If its trigger is at or above the bid, it becomes a limit
+// order. Below its limit it rests, and it fills at that limit once the bid returns.
+func (v *Venue) move(bid fixed.Value) {
 	now := v.advance()
-	v.bid = bid
-	v.ask = ask
+	v.stopBid = bid
 	for _, o := range v.live {
 		switch {
 		case !o.resting():
