@@ -167,11 +167,10 @@ func notesOn(a *cli.AgentFlags, of *state.Agent, s *report.Status, blocked strin
 		}
 		all = append(all, text)
 	}
-	if warning := s.Report.LimitWarning; warning != "" {
-		all = append(all, warning)
-	}
-	if warning := s.Report.StrategyWarning; warning != "" {
-		all = append(all, warning)
+	for _, warning := range []string{s.Report.LimitWarning, s.Report.StrategyWarning, s.Report.SecretWarning} {
+		if warning != "" {
+			all = append(all, warning)
+		}
 	}
 	if old := status.OldPrice(&s.Report.Position, time.Now()); old != "" {
 		all = append(all, "its amounts are "+old)

@@ -19,8 +19,8 @@ type Agent struct {
 	// Market is BASE/QUOTE, or "".
 	Market string
 	// Verdict is zero if the daemon has no current report. The warnings are those of the report.
-	Verdict                       HealthVerdict
-	LimitWarning, StrategyWarning string
+	Verdict                                      HealthVerdict
+	LimitWarning, StrategyWarning, SecretWarning string
 	// SourceFaults names the price sources that fail or disagree, unless the cause or a problem does.
 	SourceFaults string
 	// Told is what the row "cause" tells. Only Details repeats it.
@@ -152,6 +152,7 @@ func Rows(a *Agent, now time.Time) []Row {
 	if a.Verdict.Level != LevelHeld { // or else the cause ends with it
 		t.add("warning", a.StrategyWarning)
 	}
+	t.add("warning", a.SecretWarning)
 	a.addDecision(&t, now)
 	a.addPosition(&t, now)
 	a.addExit(&t, now)

@@ -38,6 +38,7 @@ func unusableSecrets(c *config.Config) report.UnusableSecrets {
 		Strategy:      firstFieldError(c.CheckCredentials(ofStrategy)),
 		Notifications: firstFieldError(c.CheckNotifications()),
 		Other:         firstFieldError(c.CheckCredentials(other)),
+		UnusedEntries: c.UnusedEntriesWarning(),
 	}
 }
 

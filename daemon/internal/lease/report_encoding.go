@@ -34,6 +34,7 @@ func encode(r v1alpha1.Report) (string, error) {
 // withoutExplanations returns r without its warnings about the settings and the texts of its lists.
 func withoutExplanations(r v1alpha1.Report) v1alpha1.Report {
 	r.SettingWarnings = nil
+	r.SecretWarning = ""
 	r.Blocks = slices.Clone(r.Blocks)
 	for i, b := range r.Blocks {
 		r.Blocks[i] = v1alpha1.Block{Code: b.Code, Kind: b.Kind}

@@ -205,6 +205,7 @@ func fullest(character string) v1alpha1.Report {
 	r.OutagePlan = plain
 	r.LimitWarning = plain
 	r.StrategyWarning = plain
+	r.SecretWarning = long
 	r.PreflightFindings = plain
 	r.Verb.Response = plain
 	r.Approval.Response = plain
@@ -257,6 +258,7 @@ func TestOversizedReportLosesOnlyItsWarningsAndTheTextsOfItsLists(t *testing.T) 
 	const escaped = "\x01" // six bytes in JSON
 	want := fullest(escaped)
 	want.SettingWarnings = nil
+	want.SecretWarning = ""
 	want.Blocks = slices.Repeat([]v1alpha1.Block{{Code: "PreflightNotPassed", Kind: v1alpha1.BlockLimit}}, 12)
 	want.Problems = slices.Repeat([]v1alpha1.Problem{
 		{Code: "EngineUnavailable", Since: metav1.Unix(1_800_000_000, 0), NeedsFix: true}}, 8)

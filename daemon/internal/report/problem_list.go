@@ -125,6 +125,8 @@ func (times problemTimes) list(checks []check, exposed bool, now time.Time, out 
 // reports its own Secret.
 type UnusableSecrets struct {
 	Strategy, Notifications, Other string
+	// UnusedEntries is Report.SecretWarning. It is no problem, because such entries may be harmless.
+	UnusedEntries string
 }
 
 // NoteSecrets sets the problems with Secrets for the next reports. Any goroutine may call it.

@@ -339,6 +339,9 @@ func (r *Reporter) Report(run loop.RunStatus, phase v1alpha1.Phase) v1alpha1.Rep
 	out.Ledger = LedgerHead(r.ledger)
 	out.Verb.Response = clipped(out.Verb.Response)
 	out.SettingWarnings = r.SettingWarnings
+	if secrets := r.secrets.Load(); secrets != nil {
+		out.SecretWarning = clip.Bytes(secrets.UnusedEntries, v1alpha1.MaxLongTextBytes)
+	}
 	out.LastQuarantine = r.lastQuarantine
 	out.ScaleOut = scaleOutReport(&run.Boot.Params, s)
 	out.WaitingLong = waitingLongReport(s.Strategy.Long, out.UnixMilli)

@@ -2,7 +2,10 @@ package strategy
 
 import (
 	"cmp"
+	"regexp"
+	"slices"
 	"strings"
+	"unicode"
 )
 
 // krakenNames are Kraken's own names for assets.
@@ -32,4 +35,23 @@ func NamesMarket(name, market string) bool {
 		}
 	}
 	return false
+}
+
+// marketForm matches what could be a market's name, unlike a placeholder such as {{ticker}} or a sentence.
+var marketForm = regexp.MustCompile(`^[\pL\pN]+( ?[-/:._] ?[\pL\pN]+)*( [\pL\pN]+)?!?$`)
+
+// noMarkets are the words that a sender writes for a missing value, or for a kind of market.
+var noMarkets = []string{
+	"N/A", "NA", "NAN", "NIL", "NONE", "NULL", "UNDEFINED", "UNKNOWN", "MARKET", "PAIR", "SYMBOL", "TICKER",
+	"SPOT", "CRYPTO",
+}
+
+// namesOtherMarket reports whether name is that of a market, but not of market. The market's own base
+// asset, such as ETH for ETH/USD, names no other one.
+func namesOtherMarket(name, market string) bool {
+	name = strings.ToUpper(strings.TrimSpace(name))
+	isName := marketForm.MatchString(name) && strings.ContainsFunc(name, unicode.IsLetter) &&
+		!slices.Contains(noMarkets, name)
+	_, quote, _ := strings.Cut(market, "/")
+	return isName && !NamesMarket(name, market) && !NamesMarket(name+quote, market)
 }

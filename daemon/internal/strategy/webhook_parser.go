@@ -21,6 +21,10 @@ import (
 // example is what errors show to a sender.
 const example = `{"want": "long", "id": "a-new-one", "why": "because"}`
 
+// exitMarketKeys are the keys under which senders name the market of an exit. A long has only the first,
+// because it is refused for any unknown key.
+var exitMarketKeys = []string{"market", "ticker", "symbol", "pair"}
+
 // errOtherBuy marks the refusal of a long for another market, which leaves no position unguarded.
 var errOtherBuy = errors.New("nothing is bought")
 
@@ -40,7 +44,11 @@ func parsePushed(body []byte, market string) (core.Proposal, error) {
 			s["id"] = SubstituteID(body)
 		}
 	}
-	p, err := s.proposal("id", "market", "previous")
+	keys := []string{"id", "market", "previous"}
+	if want, _ := s.want(); want != core.Long { // The proposal reports an invalid want.
+		keys = append([]string{"id", "previous"}, exitMarketKeys...)
+	}
+	p, err := s.proposal(keys...)
 	if errors.Is(err, errWant) {
 		want, _ := s.text("want") // It is a string, or missing.
 		return core.Proposal{}, fmt.Errorf("%w, found %s; an example proposal is %s", err, quoted(want), example)
@@ -111,22 +119,40 @@ func SubstituteID(invalid []byte) string {
 
 // checkMarket fails if the signal names a market, and that may be another one than the agent's.
 func (s signal) checkMarket(want core.Want, market string) error {
+	if want != core.Long {
+		return s.checkExitMarket(market)
+	}
 	named, err := s.text("market")
 	switch {
 	case s["market"] == nil:
 		return nil
 	case err != nil:
 		return err
-	case want != core.Long && (market == "" || strings.TrimSpace(named) == ""):
-		return nil
 	case market == "":
 		return fmt.Errorf("market: expected none, because the agent has no spec.market, found %s", quoted(named))
 	case NamesMarket(named, market):
 		return nil
-	case want == core.Long:
-		return fmt.Errorf("market: expected %s, found %s, so %w", market, quoted(named), errOtherBuy)
 	}
-	return fmt.Errorf("market: expected %s, found %s, so nothing is sold", market, quoted(named))
+	return fmt.Errorf("market: expected %s, found %s, so %w", market, quoted(named), errOtherBuy)
+}
+
+// checkExitMarket is checkMarket for a signal that may sell. A value that names no market at all must not
+// keep a position open.
+func (s signal) checkExitMarket(market string) error {
+	for _, key := range exitMarketKeys {
+		switch s[key].(type) {
+		case bool, json.Number:
+			continue
+		}
+		named, err := s.text(key)
+		if err != nil {
+			return err
+		}
+		if market != "" && namesOtherMarket(named, market) {
+			return fmt.Errorf("%s: expected %s, found %s, so nothing is sold", key, market, quoted(named))
+		}
+	}
+	return nil
 }
 
 // entry returns the long p, or a keep if the sender was long before. TradingView reports the position

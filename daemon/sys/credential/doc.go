@@ -17,8 +17,8 @@
 //
 // Each file holds one or more values, separated by spaces, commas or newlines. A limit that is
 // missing allows nothing, except for the default hosts that a caller supplies, and for markets and
-// amounts: see [SpendLimit]. An entry whose name only resembles a limit's, such as max-order.txt,
-// allows no buy.
+// amounts: see [SpendLimit]. [File.Unused] lists the entries that have no effect. One that resembles
+// a missing limit, such as max-order.txt, allows no buy.
 //
 // A [Dir] is a whole Secret. The configuration inserts its keys into URLs and headers as $(KEY).
 //

@@ -63,6 +63,9 @@ func (l SpendLimit) Fits(qty, limit fixed.Value) error {
 // Daily reports whether the owner limits a day's buys.
 func (l SpendLimit) Daily() bool { return l.Key.has(MaxDailyBuys) }
 
+// LimitsOrders reports whether the owner limits the cost of one order.
+func (f File) LimitsOrders() bool { return f.has(MaxOrder) }
+
 // allow implements Allow, and returns the limit of a day's buys.
 func (l SpendLimit) allow(cost fixed.Value) (daily fixed.Value, err error) {
 	if err := l.Key.checkLimitNames(); err != nil {

@@ -22,6 +22,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/internal/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/internal/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/internal/market/oracle"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
 // meaning describes what the configuration does, as pairs of a topic and a text. The lines in used
@@ -163,6 +164,10 @@ func credentialLines(c *config.Config) (lines [][2]string) {
 			use = "is never sent, and only signs for"
 		}
 		terms := each.File.Terms(use, each.Usual...)
+		isVenueKey := strings.HasPrefix(each.Key, "spec.venue.") && name == credential.APIKey
+		if isVenueKey && !each.File.LimitsOrders() {
+			terms += "; no limit on an order"
+		}
 		lines = append(lines, [2]string{"credential", fmt.Sprintf("%s: %s %s", each.Key, name, terms)})
 	}
 	return lines

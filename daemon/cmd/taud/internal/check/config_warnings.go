@@ -35,6 +35,9 @@ const leastSlippageBps = 30
 func Warnings(ctx context.Context, s *agent.Setup) []string {
 	c := s.Config
 	all := slices.Concat(c.Warnings, specfiles.Of(c).Warnings(), gitWarnings(ctx, c))
+	if unused := c.UnusedEntriesWarning(); unused != "" {
+		all = append(all, unused)
+	}
 	all = append(all, rules.UnreadOutputs(c.Params.OwnerRules)...)
 	if err := c.CheckHours(); err != nil { // taud check refuses such hours, but a daemon starts with them
 		all = append(all, err.Error())

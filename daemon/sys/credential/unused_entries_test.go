@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -52,7 +54,7 @@ func TestLimitsAreReadAsEditorsSaveThem(t *testing.T) {
 		{"max-order", "50\u200b USD", "an invisible character (U+200B) at character 3"},
 		{"max-order", "1,500,250 USD", "each followed by its asset"},
 		{"allowed-markets", "ETH/USD\u200b", "an invisible character (U+200B) at character 8"},
-		{"max-order.txt", "1 USD", "expected the name max-order"},
+		{"max-order.txt", "1 USD", "<nil>"}, // The key has its limit, and Unused names this entry.
 		{"max-order~", "1 USD", "<nil>"},
 		{".max-order.swp", "", "<nil>"},
 		{"token", "", "<nil>"},
@@ -102,5 +104,29 @@ func TestPodFindsAMisnamedLimitInTheWholeSecret(t *testing.T) {
 		if err := allowFifty(asked); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: want %q, got %v", name, want, err)
 		}
+	}
+}
+
+func TestUnusedListsEveryEntryWithoutAnEffect(t *testing.T) {
+	want := []string{".max-order", "KRAKEN_MAX_ORDER", "max-buy", "max-order.txt", "max–order"}
+	entries := map[string]string{credential.APIKey: "KEY", credential.MaxOrder: "50 USD"}
+	for _, name := range want {
+		entries[name] = "50 USD"
+	}
+	for _, d := range onDiskAndPiped(t, entries) {
+		if got, err := d.File(credential.APIKey).Unused(credential.APIKey); err != nil || !slices.Equal(got, want) {
+			t.Errorf("want %q, got %q and %v", want, got, err)
+		}
+	}
+}
+
+func TestUnusedListsALimitOneFolderTooHigh(t *testing.T) {
+	secrets := t.TempDir()
+	if err := os.WriteFile(filepath.Join(secrets, credential.MaxOrder), []byte("50 USD"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	got, err := credential.Dir(filepath.Join(secrets, "kraken")).File(credential.APIKey).Unused()
+	if want := []string{"../max-order"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("want %q, got %q and %v", want, got, err)
 	}
 }
