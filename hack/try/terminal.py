@@ -12,7 +12,7 @@ with subprocess.Popen(sys.argv[1:], stdout=theirs) as command:
         signal.signal(each, lambda number, _: command.send_signal(number))
     try:
         for line in open(ours, encoding="utf-8"):
-            # Others may read a log, so it does not get the link to the dashboard's controls.
+            # Others may read a log, so it does not get the link to the dashboard.
             if line.strip() and "#token=" not in line and "Keep it secret" not in line:
                 os.write(1, line.encode())
     except OSError as error:

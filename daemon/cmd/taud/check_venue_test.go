@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/internal/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/test/configtest"
 	"github.com/taudaemon/taudaemon/daemon/test/fake/binancetest"
@@ -101,6 +102,9 @@ func (n *newcomer) get(path string) string {
 	request, err := http.NewRequestWithContext(n.t.Context(), http.MethodGet, "http://"+n.listen+path, nil)
 	if err != nil {
 		n.t.Fatal(err)
+	}
+	if agents, _ := state.List(filepath.Join(n.dir, "data")); len(agents) > 0 { // There is none at first.
+		request.Header.Set("Authorization", "Bearer "+agents[0].Daemon.ReadToken)
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {

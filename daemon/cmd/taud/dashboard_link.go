@@ -19,8 +19,8 @@ import (
 func dashboardCommand() *cobra.Command {
 	var a cli.AgentFlags
 	c := &cobra.Command{
-		Use: "dashboard", Short: "Print a link that unlocks the dashboard's buttons", Args: cobra.NoArgs,
-		Long: "Print a link that unlocks the buttons on the running daemon's dashboard.\n" +
+		Use: "dashboard", Short: "Print the secret link to the dashboard", Args: cobra.NoArgs,
+		Long: "Print a secret link that opens the running daemon's dashboard, with its buttons.\n" +
 			"You need write access to the agent's state folder.\n" +
 			"The link works until the daemon restarts, or you run this command again.",
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -65,7 +65,7 @@ func printLink(c *cobra.Command, a *cli.AgentFlags, agents []*state.Agent) error
 	return err
 }
 
-// pageToken returns the token of the dashboard's controls. Without a terminal it is never printed,
+// pageToken returns the token of the dashboard. Without a terminal it is never printed,
 // because others may read a log. A pod has none: there, Kubernetes decides who may act.
 func pageToken() *dashboard.Token {
 	if state.InPod() {

@@ -67,7 +67,22 @@ func TestCommandsAndPortsServeAllAgentsOfAFileLong(t *testing.T) {
 	shows("status --json", 0, `"agents":.*"name":"btc".*"report":.*"name":"eth".*"report":.*"total":."equity":"2000"`)
 
 	ports := agentIn(t, dir).Daemon
+	_, link, _ := runCLI(t, "dashboard", "--config", file)
+	_, secret, _ := strings.Cut(strings.TrimSpace(link), "#")
+	const locked = "taud dashboard --config"
 	for _, c := range []struct{ method, url, want string }{
+		{"GET", ports.Listen + "/statusz", locked},
+		{"GET", ports.Listen + "/events?token=", locked},
+		{"GET", ports.Listen + "/eth/statusz?token=wrong", locked},
+		{"GET", ports.Listen + "/eth/events", locked},
+		{"GET", ports.Listen + "/eth/ticks", locked},
+		{"GET", ports.Listen + "/eth/trades", locked},
+		{"GET", ports.Listen + "/eth/streams", locked},
+		{"GET", ports.Listen + "/eth/unread-responses", locked},
+		{"GET", ports.Listen + "/statusz?" + secret, `"agents"`},
+		{"GET", ports.Listen + "/eth/events?" + secret, "data: {"},
+		{"POST", ports.Listen + "/eth/control?" + secret, "your link is missing"},
+		{"GET", ports.Listen + "/eth/livez", "ok"},
 		{"POST", ports.InboxListen + "/eth/" + token, `"tick"`},
 		{"POST", ports.InboxListen + "/btc", "invalid token"},
 		{"POST", ports.InboxListen + "/" + token, "expected the path /NAME"},

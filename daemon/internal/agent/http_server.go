@@ -54,7 +54,9 @@ func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (web
 		Results:         labels(core.Results()...),
 		MCPRefusals:     mcp.RefusalReasons(),
 	}
+	var stateDirs []string
 	if d.Setup != nil {
+		stateDirs = append(stateDirs, d.Config.Paths.StateDir)
 		id := agentspec.IdentityOf(d.Config.Resource)
 		options.Name = id.Name
 		options.Mode = id.Mode
@@ -62,6 +64,7 @@ func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (web
 		options.SimulatedPrices = d.Config.SimulatedPrices()
 		options.CommandFlags = d.Config.CommandFlags
 	}
+	options.MayRead = d.token.MayRead(d.stateFolder.readToken(), stateDirs...)
 	server, err := report.Listen(options) //nolint:contextcheck // it keeps serving after ctx is cancelled
 	if err != nil {
 		return web{}, err

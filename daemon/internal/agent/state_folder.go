@@ -36,6 +36,14 @@ func (f *stateFolder) id() string {
 	return f.agent.Daemon.ID
 }
 
+// readToken returns the agent's state.Daemon.ReadToken, or "" if no state folder is locked.
+func (f *stateFolder) readToken() string {
+	if f.agent == nil {
+		return ""
+	}
+	return f.agent.Daemon.ReadToken
+}
+
 // occupy locks nothing, because the Lease keeps other daemons away.
 func (inPod) occupy(d *daemon, _ string) error {
 	if loose := state.LooseLedger(d.Config); loose != nil {

@@ -35,6 +35,8 @@ type Remote struct {
 	StatusURL, InboxURL string
 	// AgentID, if set, is sent as httpx.AgentHeader, so that no other agent at those addresses responds.
 	AgentID string
+	// ReadToken is sent to StatusURL as a bearer token.
+	ReadToken string
 	// LedgerDir is the folder of the agent's ledger.
 	LedgerDir string
 	// Token is the file of the inbox's token. It is read for each proposal, so it may be rotated.
@@ -87,7 +89,8 @@ func (a *Remote) send(ctx context.Context, body []byte) (code int, r strategy.Re
 
 // get decodes the response of an endpoint of the status port.
 func (a *Remote) get(ctx context.Context, path string, into any) error {
-	code, body, err := a.do(ctx, http.MethodGet, a.StatusURL+path, http.Header{}, nil)
+	header := http.Header{"Authorization": {"Bearer " + a.ReadToken}}
+	code, body, err := a.do(ctx, http.MethodGet, a.StatusURL+path, header, nil)
 	if err != nil {
 		return fmt.Errorf("the agent is unreachable at %s (%w), so its position is unknown. "+
 			"Ask the user to check that taud run is running", a.StatusURL, err)

@@ -29,7 +29,7 @@ func (p *plan) serve(
 	if err != nil {
 		return nil, err
 	}
-	stopDashboard := serveOn(ctx, dashboard, p.mountDashboards(dashboard), log)
+	stopDashboard := serveOn(ctx, dashboard, p.mountDashboards(dashboard, o.Token), log)
 	if dashboard.Err() == nil {
 		o.Host.LogDashboard(log, dashboard.Addr())
 		o.Token.PrintLink(dashboard.Addr())
@@ -52,7 +52,7 @@ func (p *plan) serve(
 // pathOf returns the path /NAME of an agent. It omits metadata.namespace, as the agent's folder does.
 func pathOf(m *agent.Member) string { return "/" + m.Config.Resource.Name }
 
-func (p *plan) mountDashboards(l *httpx.Listener) http.Handler {
+func (p *plan) mountDashboards(l *httpx.Listener, token *dashboard.Token) http.Handler {
 	mux := http.NewServeMux()
 	var shown []dashboard.Member
 	var agents []*state.Agent
@@ -70,12 +70,15 @@ func (p *plan) mountDashboards(l *httpx.Listener) http.Handler {
 		mux.Handle(only.Path, only.AtRoot()) // An agent may be named "metrics".
 		return report.RequireLocalHost(mux)
 	}
+	var stateDirs []string
 	for _, m := range p.members {
 		m.InPortfolio = true
+		stateDirs = append(stateDirs, m.Config.Paths.StateDir)
 	}
 	dashboard.HandlePortfolio(mux, shown, others, p.missing)
 	report.HandlePortfolio(mux, p.servers, p.statuses, others)
-	return report.RequireLocalHost(mux)
+	flags := p.members[0].Config.CommandFlags
+	return report.RequireLocalHost(report.RequireLink(mux, token.MayRead("", stateDirs...), flags))
 }
 
 func (p *plan) servers() (all []*report.Server) {

@@ -26,6 +26,8 @@
 // /readyz returns a one-line reason when it is not 200. It does not fail in quarantine, because the
 // daemon is still working.
 //
+// On a host, only the probes and /metrics can be read without a token: see [RequireLink].
+//
 // Numbers in /metrics are floats for dashboards and alerts. No decision reads them.
 //
 // # Limitations

@@ -40,6 +40,8 @@ type Options struct {
 	CommandFlags string
 	// AgentID is the one value of httpx.AgentHeader that is served.
 	AgentID string
+	// MayRead is as for [RequireLink].
+	MayRead func(*http.Request) bool
 	// Interval is the tick interval, and Deadline the tick's deadline.
 	Interval, Deadline time.Duration
 	// DroppedLogLines counts the lines that the log has lost. It may be nil.
@@ -110,7 +112,8 @@ func Listen(o Options) (*Server, error) {
 	})
 	mux.HandleFunc("GET /statusz", s.statusz)
 	mux.Handle("GET /metrics", metricsHandler(s.metrics.registry))
-	s.http = httpx.NewServer(http.MaxBytesHandler(RequireLocalHost(httpx.OnlyFor(o.AgentID, mux)), 1<<10), o.Log)
+	routes := RequireLink(mux, o.MayRead, o.CommandFlags)
+	s.http = httpx.NewServer(http.MaxBytesHandler(RequireLocalHost(httpx.OnlyFor(o.AgentID, routes)), 1<<10), o.Log)
 	return s, nil
 }
 

@@ -38,6 +38,8 @@ type site struct {
 	daemon *exec.Cmd
 	// record has the addresses of the running daemon.
 	record state.Daemon
+	// token is that of the dashboard's link.
+	token string
 }
 
 // command returns taud with these arguments, to run in the site's folder.
@@ -99,6 +101,11 @@ func (s *site) startDaemon(ctx context.Context) error {
 		s.record = agents[0].Daemon
 		return s.get(ctx, io.Discard, "/readyz")
 	})
+	if err == nil {
+		var link string
+		link, err = s.output(ctx, "dashboard")
+		_, s.token, _ = strings.Cut(strings.TrimSpace(link), "#token=")
+	}
 	if err != nil {
 		return errors.Join(err, s.stopDaemon())
 	}

@@ -48,7 +48,7 @@ func send(ctx context.Context, out io.Writer, method, url, token, body string) e
 }
 
 func (s *site) get(ctx context.Context, out io.Writer, path string) error {
-	return send(ctx, out, http.MethodGet, "http://"+s.record.Listen+path, "", "")
+	return send(ctx, out, http.MethodGet, "http://"+s.record.Listen+path, s.token, "")
 }
 
 // postToInbox posts JSON to a path of the port for webhooks.
@@ -69,14 +69,9 @@ func pressPause(ctx context.Context, s *site) (cost, error) {
 	if err := s.startDaemon(ctx); err != nil {
 		return cost{}, err
 	}
-	link, err := s.output(ctx, "dashboard")
-	if err != nil {
-		return cost{}, err
-	}
-	_, token, _ := strings.Cut(strings.TrimSpace(link), "#token=")
 	url := "http://" + s.record.Listen + "/m6/control"
 	return s.withDaemon(ctx, func() (cost, error) {
-		return cost{}, send(ctx, io.Discard, http.MethodPost, url, token, `{"action":"pause"}`)
+		return cost{}, send(ctx, io.Discard, http.MethodPost, url, s.token, `{"action":"pause"}`)
 	})
 }
 

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"crypto/rand"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -48,6 +49,9 @@ type Daemon struct {
 	// InboxPath is the URL path of the agent's inbox: "/NAME", or "" if the inbox is also served at
 	// the root.
 	InboxPath string `json:"inboxPath,omitempty"`
+	// ReadToken lets whoever can read this record read the daemon's status, and press no button. It stays
+	// the same across restarts, so that taud status works even if a full disk keeps the record old.
+	ReadToken string `json:"readToken,omitempty"`
 	// TokenFile is the path of the inbox's token.
 	TokenFile string `json:"tokenFile,omitempty"`
 	// Failure is the error with which the daemon ended. It is "" while the daemon runs, after a clean
@@ -273,6 +277,9 @@ func (a *Agent) InUse(remedy string) error {
 func (a *Agent) Record() error {
 	a.Daemon.PID = os.Getpid()
 	a.Daemon.ID = idOf(Canonical(a.Dir))
+	if a.Daemon.ReadToken == "" {
+		a.Daemon.ReadToken = rand.Text()
+	}
 	if a.Daemon == readRecord(a.Dir).Daemon {
 		return nil
 	}

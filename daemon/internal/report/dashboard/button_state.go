@@ -1,9 +1,6 @@
 package dashboard
 
 import (
-	"encoding/json"
-	"net/http"
-
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/explain/status"
 	"github.com/taudaemon/taudaemon/daemon/internal/report"
@@ -27,16 +24,6 @@ func standingOf(s *report.Status) standing {
 		out.Request = r.ID
 	}
 	return out
-}
-
-// unlockCommand returns the command that prints a link to this daemon's dashboard.
-func unlockCommand(s *report.Status) string { return "taud dashboard" + s.CommandFlags }
-
-// checkToken tells a page whether its token still works, so that the page shows no dead buttons.
-func (p *Page) checkToken(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set("Content-Type", "application/json")
-	unlocked := p.Token != nil && p.Token.unlocks(r, p.StateDir)
-	_ = json.NewEncoder(w).Encode(map[string]bool{"unlocked": unlocked}) // the client may be gone
 }
 
 // Pressed returns a channel that fires when a button has queued a request for the agent.

@@ -5,7 +5,6 @@ const control = (() => {
   let store = {};
   try { store = localStorage; } catch { /* storage is disabled, so the token lasts for this page */ }
   let agents = [], shownRequest, results = []; // each agent has a url, a market and a standing
-  let refused, checked = 0; // the token that no agent accepts, and the time of the last check
   const byID = id => document.getElementById(id);
   function adopt() {
     const given = new URLSearchParams(location.hash.slice(1)).get("token");
@@ -13,27 +12,11 @@ const control = (() => {
       store.taudToken = given;
       history.replaceState(null, "", location.pathname + location.search);
     }
-    document.body.classList.toggle("unlocked", !!store.taudToken && store.taudToken !== refused);
+    document.body.classList.toggle("unlocked", !!store.taudToken);
     showResults(results.filter(r => !r.locked || r.token === store.taudToken));
   }
-  for (const event of ["hashchange", "storage"]) addEventListener(event, () => { adopt(); check(); });
+  for (const event of ["hashchange", "storage"]) addEventListener(event, adopt);
   adopt();
-
-  // check hides the buttons if every agent refuses the token, as after a restart.
-  async function check() {
-    const token = store.taudToken;
-    if (!token || !agents.length) return;
-    checked = Date.now();
-    let unlocked = false;
-    for (const { url } of agents) {
-      const response = fetch(`${url}control?check`, { method: "POST", headers: { Authorization: `Bearer ${token}` }, signal: AbortSignal.timeout(5000) });
-      const answer = await response.then(r => r.json()).catch(() => null);
-      if (unlocked = answer?.unlocked !== false) break; // An agent that does not answer might still sell.
-    }
-    if (token !== store.taudToken) return;
-    refused = unlocked ? undefined : token;
-    keepFocus(adopt);
-  }
 
   // send posts a body to the page at the relative URL base, and calls each with every response: a line of JSON.
   async function send(base, body, each) {
@@ -77,7 +60,6 @@ const control = (() => {
     }
     await send(request?.url ?? "", { ...body, id: request?.id }, show).catch(() => { /* the next line reports it */ });
     for (const { url } of waiting.filter(r => !r.at)) show({ url, text: "The agent did not respond, so the result is unknown. Check taud status." });
-    if (waiting.some(r => r.locked)) check();
   }
   // on makes a button send its action: to the agent of the request that about returns, or else to all. question may ask first.
   // Only a sale with endsHalt overrules a halt.
@@ -92,11 +74,12 @@ const control = (() => {
     });
   }
   // see takes the contents that the daemon has just confirmed.
-  function see(now, reconnected) {
+  function see(now) {
     agents = now.agents ?? [{ url: "", market: now.name, standing: now.standing }];
     shownRequest = now.request?.id;
     showResults(results.filter(holds));
-    if (now.controls && (reconnected || Date.now() - checked > 5000)) check();
   }
-  return { on, see };
+  // withToken adds the token to a URL that has a query. An EventSource can't send it as a header.
+  const withToken = url => store.taudToken ? `${url}&token=${encodeURIComponent(store.taudToken)}` : url;
+  return { on, see, withToken };
 })();

@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -11,6 +12,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -26,9 +28,9 @@ import (
 // nonceHeader holds a value that the sender of a control request uses only once.
 const nonceHeader = "Taud-Nonce"
 
-// Token unlocks the controls of all dashboards of a process. It is kept in memory, and written only
+// Token unlocks all dashboards of a process, and their controls. It is kept in memory, and written only
 // to the user's terminal. A dashboard also accepts a token from command.Grant. With a nil Token,
-// the dashboard is read-only.
+// the dashboard is read-only, and anyone may read it.
 type Token struct {
 	secret   credential.Hidden[string]
 	terminal io.Writer
@@ -59,16 +61,38 @@ func (t *Token) PrintLink(addr net.Addr) {
 
 // Link returns the lines that give the user the link to the dashboard at a URL, with a token.
 func Link(url, token string) string {
-	return "To approve, pause or flatten in a browser, open this link. Keep it secret.\n" +
+	return "To watch, approve, pause or flatten in a browser, open this link. Keep it secret.\n" +
 		"    " + url + "/#token=" + token + "\n"
 }
 
-// unlocks reports whether a request has this token, or the one that is granted in stateDir.
-func (t *Token) unlocks(r *http.Request, stateDir string) bool {
-	given, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-	own := subtle.ConstantTimeCompare([]byte(given), []byte(t.secret.Reveal())) == 1
-	return ok && (own || command.Granted(stateDir, given))
+// unlocks reports whether given is this token, or the one that is granted in any of stateDirs.
+func (t *Token) unlocks(given string, stateDirs ...string) bool {
+	granted := func(dir string) bool { return command.Granted(dir, given) }
+	return given != "" && (equal(given, t.secret.Reveal()) || slices.ContainsFunc(stateDirs, granted))
 }
+
+// MayRead returns a report.Options.MayRead that accepts the token of a link, as the buttons do, and also
+// readToken unless that is "". The token may be in the query, because an EventSource can't send a header.
+// It returns nil if t is nil.
+func (t *Token) MayRead(readToken string, stateDirs ...string) func(*http.Request) bool {
+	if t == nil {
+		return nil
+	}
+	return func(r *http.Request) bool {
+		given := cmp.Or(bearer(r), r.URL.Query().Get("token"))
+		return readToken != "" && equal(given, readToken) || t.unlocks(given, stateDirs...)
+	}
+}
+
+// bearer returns the bearer token of a request, or "".
+func bearer(r *http.Request) string {
+	if given, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); ok {
+		return given
+	}
+	return ""
+}
+
+func equal(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
 
 // admit returns an error and its HTTP status unless r has the token, is same-origin, and has an
 // unused nonce. The token is not a cookie, because a browser would also send a cookie to a
@@ -81,7 +105,7 @@ func (t *Token) admit(r *http.Request, stateDir string) (int, error) {
 			errors.New("this page is read-only, because in a cluster Kubernetes decides who may act")
 	case new(http.CrossOriginProtection).Check(r) != nil:
 		return http.StatusForbidden, errors.New("expected a request from the page itself, found another origin")
-	case !t.unlocks(r, stateDir):
+	case !t.unlocks(bearer(r), stateDir):
 		return http.StatusUnauthorized, errors.New("your link is missing or out of date")
 	case nonce == "":
 		return http.StatusBadRequest, errors.New("expected the header " + nonceHeader + ", found none")
@@ -95,13 +119,8 @@ func (t *Token) admit(r *http.Request, stateDir string) (int, error) {
 // Control serves the buttons. It takes {"action":"approve","id":ID}, the same with deny, or the
 // action pause or flatten alone, and returns a command.Response. A flatten skips a halted agent, unless
 // it has "endsHalt":true. Register the handler for POST only.
-// With the query "check", it only reports whether the request's token works.
 func (p *Page) Control() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Query().Has("check") {
-			p.checkToken(w, r)
-			return
-		}
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(command.AskTime + slowest))
 		status, response := p.control(r)
 		response.Text = localTimes(response.Text, time.Now().In(zoneOf(r)))

@@ -36,6 +36,6 @@
 //
 // # Limitations
 //
-// Reading the page needs no authentication, and the token travels over plain HTTP. Restrict and
-// encrypt access at the network level.
+// In a pod, reading the page needs no authentication. On a host, the token travels over plain HTTP,
+// and is in the URLs from which the page reads. Restrict and encrypt access at the network level.
 package dashboard

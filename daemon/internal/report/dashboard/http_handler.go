@@ -105,7 +105,7 @@ func (r *renderer) text(whole bool, zone *time.Location) (_ []byte, err error) {
 		r.made = map[view][]byte{}
 		r.madeAt = time.Now()
 	}
-	if len(r.made) >= maxViews { // Clients need no token, so they must not cause work without bounds.
+	if len(r.made) >= maxViews { // In a pod, clients need no token, so they must not cause work without bounds.
 		zone = time.UTC
 	}
 	v := view{whole, zone.String()}

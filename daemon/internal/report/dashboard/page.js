@@ -33,7 +33,7 @@
     const record = chosenTick()?.record;
     if (tracing || !at("raw").open || record === traced) return;
     tracing = true;
-    const response = await fetch(`streams?record=${record}`, { signal: AbortSignal.timeout(15000) }).catch(() => null);
+    const response = await fetch(control.withToken(`streams?record=${record}`), { signal: AbortSignal.timeout(15000) }).catch(() => null);
     const text = await response?.text().catch(() => null), busy = response?.status === 429;
     if (text && !busy) traced = record;
     if (!busy) write("streams", text ?? "The daemon did not respond.");
@@ -46,7 +46,7 @@
   function otherMarkets(now) {
     if (!now.inPortfolio || Date.now() - navigated < 5000) return;
     navigated = Date.now();
-    const portfolio = new EventSource(`../events?${zoneQuery}`);
+    const portfolio = new EventSource(control.withToken(`../events?${zoneQuery}`));
     portfolio.onerror = () => portfolio.close();
     portfolio.onmessage = e => {
       portfolio.close();

@@ -98,7 +98,6 @@ func (a *portfolio) overview(now time.Time) *overview {
 		Document: portfolioDocument().id,
 		Name:     "Overview",
 		Zone:     now.Format("MST"),
-		Unlock:   unlockCommand(&statuses[0]),
 		Mode:     statuses[0].Mode,
 		Money:    moneyOf(&summary, now),
 		Others:   othersNotes(summary.Others),

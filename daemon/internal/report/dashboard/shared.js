@@ -117,16 +117,17 @@ const dayAndClock = ms => clock(ms, { day: "numeric", month: "short" });
 function follow(url, { show, confirmed, forget }) {
   let source, silence, documentID, latest;
   let heard, connected = false;
-  function lost(removed) {
+  // lost takes the command that prints a new link, if the daemon has refused the token.
+  function lost(removed, command) {
     connected = false;
-    const v = removed
-      ? { level: "idle", headline: "This market was removed", action: "The daemon no longer runs this agent" }
+    const v = command ? { level: "idle", headline: "Locked", action: "Run this command, and open the secret link that it prints", command }
+      : removed ? { level: "idle", headline: "This market was removed", action: "The daemon no longer runs this agent" }
       : { level: "bad", headline: "No connection", action: "Check that the daemon runs, and your network" };
     document.title = `${v.headline} – ${at("name").textContent}`;
     document.body.classList.add("lost");
     keepFocus(() => {
       verdict({ ...v, text: heard && `What you see is from ${dayAndClock(heard)}.` });
-      if (removed) at("controls").hidden = true;
+      if (removed || command) at("controls").hidden = true;
       forget(removed);
     });
   }
@@ -136,7 +137,7 @@ function follow(url, { show, confirmed, forget }) {
     localZone = now.zone;
     document.title = `${now.name} – ${now.headline}`;
     document.body.classList.remove("lost");
-    for (const id of ["name", "subtitle", "unlock"]) write(id, now[id]);
+    for (const id of ["name", "subtitle"]) write(id, now[id]);
     write("mode", /live/i.test(now.mode) && !now.realMoney ? "Demo" : now.mode);
     write("real", now.realMoney ? "real money" : "no real money");
     at("mode").parentNode.hidden = !now.mode;
@@ -149,7 +150,7 @@ function follow(url, { show, confirmed, forget }) {
   }
   function listen() {
     source?.close();
-    const own = source = new EventSource(url());
+    const own = source = new EventSource(control.withToken(url()));
     let answered = false, text;
     const hear = seconds => { clearTimeout(silence); silence = setTimeout(() => { if (own.readyState !== EventSource.CLOSED) lost(); listen(); }, seconds * 1000); };
     function answer(e) {
@@ -159,7 +160,7 @@ function follow(url, { show, confirmed, forget }) {
       if (e.data || !connected) keepFocus(() => take(latest = JSON.parse(text)));
       heard = Date.now();
       write("updated", `Updated ${clock(heard, { second: "2-digit" })}`);
-      control.see(latest, !connected);
+      control.see(latest);
       connected = true;
       confirmed?.(latest);
     }
@@ -168,13 +169,15 @@ function follow(url, { show, confirmed, forget }) {
       if (answered) return answered = false;
       if (own.readyState !== EventSource.CLOSED) return lost();
       // The browser has given up after an HTTP error, and does not tell which.
-      const response = await fetch(url(), { method: "HEAD", signal: AbortSignal.timeout(5000) }).catch(() => null);
+      const response = await fetch(own.url, { signal: AbortSignal.timeout(5000) }).catch(() => null);
+      const refusal = response?.status === 401 ? await response.text().catch(() => "") : "";
       if (source !== own) return;
-      lost(response?.status === 404);
+      lost(response?.status === 404, refusal.trim().split("\n").pop());
       hear(2);
     };
     hear(15);
   }
+  for (const event of ["hashchange", "storage"]) addEventListener(event, listen); // There may be a new token.
   listen();
   return listen;
 }

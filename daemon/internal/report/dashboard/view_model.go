@@ -33,8 +33,6 @@ type answers struct {
 	RealMoney bool   `json:"realMoney"`
 	// Controls is false if no token can unlock the buttons.
 	Controls bool `json:"controls"`
-	// Unlock is the command that prints a link with a token.
-	Unlock string `json:"unlock"`
 	status.HealthVerdict
 	Money   *money     `json:"money"`
 	Others  []string   `json:"others"`
@@ -153,7 +151,6 @@ func (p *Page) contents(s *report.Status, now time.Time, others ...report.Other)
 			Mode:          s.Mode,
 			RealMoney:     p.RealMoney,
 			Controls:      p.Token != nil,
-			Unlock:        unlockCommand(s),
 			HealthVerdict: verdictOf(s, now),
 			Money:         moneyOf(&summary, now),
 			Others:        othersNotes(others),

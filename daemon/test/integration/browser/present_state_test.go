@@ -72,7 +72,6 @@ func newDesk(t *testing.T, names ...string) *desk {
 			defer m.mu.Unlock()
 			s := flat(name)
 			s.Market = pair
-			s.CommandFlags = " --config bin/try/agent.yaml"
 			m.edit(&s)
 			return s
 		}
@@ -93,7 +92,8 @@ func newDesk(t *testing.T, names ...string) *desk {
 			dashboard.Member{Path: "/" + name, Status: current, Page: func() *dashboard.Page { return p }})
 	}
 	dashboard.HandlePortfolio(mux, members, func() []report.Other { return nil }, nil)
-	d.Server = httptest.NewServer(mux)
+	mayRead := dashboard.NewToken(nil).MayRead("", d.markets[names[0]].dir)
+	d.Server = httptest.NewServer(report.RequireLink(mux, mayRead, " --config bin/try/agent.yaml"))
 	t.Cleanup(d.Close)
 	return d
 }
@@ -153,17 +153,19 @@ func TestResultOfAPauseEndsWithThePause(t *testing.T) {
 	until(result + ` === ""`) // The agent was resumed before the page saw it paused.
 }
 
-func TestButtonsFollowTheLink(t *testing.T) {
+func TestPageAndButtonsFollowTheLink(t *testing.T) {
 	b, until := start(t)
 	d := newDesk(t, "eth")
 	const visible = `document.getElementById("pause").checkVisibility()`
 	must(t, b.Open(d.URL+"/eth/#token=from-before-a-restart", 1280, 800, false))
-	until(`document.getElementById("locked").checkVisibility() && !` + visible)
-	until(`document.getElementById("unlock").textContent === "taud dashboard --config bin/try/agent.yaml"`)
+	until(`document.title.startsWith("Locked") && !` + visible)
+	until(`document.getElementById("command").innerText === "taud dashboard --config bin/try/agent.yaml"`)
 	must(t, b.Eval(`document.getElementById("pause").click()`))
 	until(result + `.includes("out of date")`)
 	must(t, b.Eval(`void (location.hash = "token=first")`))
 	until(visible + ` && ` + result + ` === ""`)
+	must(t, command.Grant(d.markets["eth"].dir, "second"))
+	until(`document.title.startsWith("Locked") && !` + visible)
 }
 
 func TestNothingClaimsToRunWithoutTheDaemon(t *testing.T) {
@@ -171,9 +173,9 @@ func TestNothingClaimsToRunWithoutTheDaemon(t *testing.T) {
 	d := newDesk(t, "btc", "eth")
 	eth, err := b.NewWindow()
 	must(t, err)
-	must(t, eth.Open(d.URL+"/eth/", 1280, 800, false))
+	must(t, eth.Open(d.URL+"/eth/#token=first", 1280, 800, false))
 	must(t, eth.Until(`document.title.includes("Running")`))
-	must(t, b.Open(d.URL, 1280, 800, false))
+	must(t, b.Open(d.URL+"/#token=first", 1280, 800, false))
 	until(`document.querySelectorAll("nav .ok").length === 2`)
 
 	must(t, b.Eval(`document.querySelector("nav .ok").focus()`))

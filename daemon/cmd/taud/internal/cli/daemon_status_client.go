@@ -37,11 +37,16 @@ func AskStatus(ctx context.Context, of *state.Agent, podAddress string) ([]byte,
 		return nil, err
 	}
 	request.Header.Set(httpx.AgentHeader, of.Daemon.ID)
+	request.Header.Set("Authorization", "Bearer "+of.Daemon.ReadToken)
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("its daemon does not respond: %w", err)
 	}
 	defer response.Body.Close()
+	if response.StatusCode == http.StatusUnauthorized {
+		return nil, fmt.Errorf("its daemon refuses the token that is recorded in %s; "+
+			"check that the daemon can write there, and restart it", of.Dir)
+	}
 	if response.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("another agent or program has its address %s, and responded with %s",
 			addr, response.Status)

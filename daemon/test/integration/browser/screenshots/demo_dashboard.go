@@ -16,7 +16,7 @@ import (
 // refusedAt is a tick at which maxLossPerDay denies the strategy of sp500.
 const refusedAt = "110"
 
-var dashboardAddress = regexp.MustCompile(`http://127\.0\.0\.1:\d+/`)
+var dashboardAddress = regexp.MustCompile(`http://127\.0\.0\.1:\d+/\S*`)
 
 // takeTry takes the picture of the README. It runs the agent of make try until a limit has
 // paused it, and opens its page.
@@ -52,11 +52,11 @@ func takeTry(ctx context.Context, b *browser.Browser, taud, work, out string) (e
 		}
 		time.Sleep(250 * time.Millisecond)
 	}
-	logged, err := os.ReadFile(log.Name())
+	link, err := exec.CommandContext(ctx, taud, "dashboard", config).Output()
 	if err != nil {
 		return err
 	}
-	if err := b.Open(string(dashboardAddress.Find(logged)), 1280, 600, false); err != nil {
+	if err := b.Open(string(dashboardAddress.Find(link)), 1280, 600, false); err != nil {
 		return err
 	}
 	if err := b.Until(`document.querySelector("#charts canvas")`); err != nil {
