@@ -381,7 +381,7 @@ func TestNoTickIsOmittedWhileTheVenueHasNewsOfAStop(t *testing.T) {
 	t.Parallel()
 	r := newOmitRig(t, rand.New(rand.NewPCG(1, 1)))
 	r.env = []string{"ALWAYS=long"}
-	rejected := 0
+	stopped := 0
 	for dip := 23; dip < 28; dip++ {
 		var csv strings.Builder
 		csv.WriteString("time,open,high,low,close,volume\n")
@@ -404,10 +404,14 @@ func TestNoTickIsOmittedWhileTheVenueHasNewsOfAStop(t *testing.T) {
 		if diff := cmp.Diff(want, got, everything); diff != "" {
 			t.Errorf("dip in candle %d (-with a ledger +without):\n%.3000s", dip, diff)
 		}
-		rejected += want.RejectedOrders
+		for _, trade := range want.Trades {
+			if fmt.Sprint(trade.Reason) == "stop-loss" {
+				stopped++
+			}
+		}
 	}
-	if rejected == 0 {
-		t.Error("expected a rejected stop, found none")
+	if stopped == 0 {
+		t.Error("expected a filled stop, found none")
 	}
 }
 

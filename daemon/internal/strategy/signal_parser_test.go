@@ -30,7 +30,7 @@ func TestFaultVoidsALongAndNeverAFlat(t *testing.T) {
 		`{"want": "long", "\u001b[2J": 1}`:                    "unknown key of 4 bytes: expected",
 		`{"want": "keep", "stop": "nan", "target": 110}`:      "keep 0 110 (stop: expected a price above 0",
 		`{"want": "keep", "stp": 97}`:                         `keep 0 0 (unknown key "stp"`,
-		`{"want": "flat", "ticker": "ETHUSD"}`:                `flat 0 0 (unknown key "ticker"`,
+		`{"want": "flat", "source": "ETHUSD"}`:                `flat 0 0 (unknown key "source"`,
 		`{"want": "flat", "size": 0.5}`:                       "flat 0 0 (size: ignored",
 		`{"want": "flat", "why": 7}`:                          "flat 0 0 (why: expected a string",
 		`{"want": "flat", "stop": 1e999}`:                     "flat 0 0 ()",
