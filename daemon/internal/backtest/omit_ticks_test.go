@@ -376,7 +376,7 @@ func TestOmittedTicksHideNoOverflow(t *testing.T) {
 }
 
 // TestNoTickIsOmittedWhileTheVenueHasNewsOfAStop lets each candle in turn dip below the stop. In the candle of a
-// buy, the stop is still on its way then, and the venue rejects it. Only the next tick learns that.
+// buy, the stop has only just arrived then, and no stop check sees the dip.
 func TestNoTickIsOmittedWhileTheVenueHasNewsOfAStop(t *testing.T) {
 	t.Parallel()
 	r := newOmitRig(t, rand.New(rand.NewPCG(1, 1)))

@@ -78,7 +78,7 @@ func newDesk(t *testing.T, names ...string) *desk {
 		p := dashboard.New(dashboard.Options{
 			Market: pair, Status: current, Token: dashboard.NewToken(nil), StateDir: m.dir, InPortfolio: true,
 		})
-		mux.Handle("GET /"+name+"/{$}", p.Document())
+		mux.Handle("GET /"+name+"/", p.Document())
 		mux.Handle("POST /"+name+"/control", p.Control())
 		events := p.Events()
 		mux.HandleFunc("GET /"+name+"/events", func(w http.ResponseWriter, r *http.Request) {
