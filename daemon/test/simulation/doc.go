@@ -78,9 +78,8 @@
 //	own coins sold   the agent has sold coins of the owner, in a case that no limitation names
 //
 // The owner deposits, withdraws and sells their own coins. On one day of five, they also cancel the
-// stop and sell all, a part or more than the position, up to 150 s later. That uses up their own
-// coins first. Their orders fill at once. TestManualSales has such a sale in each seed, and no
-// twin.
+// stop and sell all, a part or more than the position, up to 150 s later. Their orders fill
+// at once. TestManualSales has such a sale in each seed, and no twin.
 //
 // On two other days of five, another program and another market's agent use the account. Each has a
 // resting stop order, and cancels one more at every event. The program's order IDs are UUIDs.

@@ -359,8 +359,10 @@ func runMeddlers(t *testing.T, from, to uint64) {
 			}
 		}
 		w := runTwin(t, d, traceOutput())
-		// The twin's own count knows nothing of this owner's intent.
-		w.findings = slices.DeleteFunc(w.findings, func(f finding) bool { return f.harm == ownCoinsSold })
+		// The twin's own counts know nothing of this owner's intent, and take their deposits for the agent's coins.
+		w.findings = slices.DeleteFunc(w.findings, func(f finding) bool {
+			return f.harm == ownCoinsSold || f.harm == longStopGaps
+		})
 		if name := m.ownCoinsCase(); name != "" {
 			counts["runs sold coins of the owner's: "+name]++
 		}

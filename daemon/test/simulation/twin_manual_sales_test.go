@@ -135,7 +135,7 @@ func (w *twin) perform(a act) {
 	case withdrawCoins:
 		m.transferCoins(-own)
 	case sellOwnCoins:
-		if own < smallestPosition || m.countsAsPosition(own) || !m.sell(own, 0, w.price(a.market, a.at)) {
+		if own < smallestPosition || m.countsAsPosition() || !m.sell(own, 0, w.price(a.market, a.at)) {
 			return
 		}
 		if rests {
@@ -160,10 +160,8 @@ func (w *twin) perform(a act) {
 // manualSale is the reason of the pause after a sale that only a cancel ties to the position.
 const manualSale = "ManualSale"
 
-// countsAsPosition reports whether the agent takes a sale of qty for its own, although the owner has coins too.
-func (m *twinMarket) countsAsPosition(qty fixed.Value) bool {
-	return m.cancelled && m.owners() >= smallestPosition && distance(qty, m.agents()) <= m.agents()/10
-}
+// countsAsPosition reports whether the agent takes a sale for its own, although the owner has coins too.
+func (m *twinMarket) countsAsPosition() bool { return m.cancelled && m.owners() >= smallestPosition }
 
 // resumeAfterSale resumes an agent as soon as it shows that it has paused for the owner's sale.
 func (w *twin) resumeAfterSale() {
@@ -180,22 +178,19 @@ func (w *twin) resumeAfterSale() {
 	}
 }
 
-// sellPosition sells a share of the position's size. Unless that is about all of it, the sale uses up the
-// owner's own coins first.
+// sellPosition sells a share of the position's size.
 func (w *twin) sellPosition(a act, stopIsBack bool) {
 	m := w.markets[a.market]
 	held := m.agents()
 	qty := m.roundDown(min(held*a.percent/100, held+m.owners()))
 	share := max(qty-m.owners(), 0)
 	locked := share > 0
-	if m.countsAsPosition(qty) {
+	if m.countsAsPosition() {
 		share = min(qty, held)
 		m.resumeIsDue = true
 	}
 	size := "a part"
-	if share == 0 {
-		size = "as much, but only own coins,"
-	} else if held-share < m.step {
+	if held-share < m.step {
 		size = "all"
 	}
 	when := "before the stop is back"
