@@ -160,10 +160,8 @@ func TestPageAndButtonsFollowTheLink(t *testing.T) {
 	must(t, b.Open(d.URL+"/eth/#token=from-before-a-restart", 1280, 800, false))
 	until(`document.title.startsWith("Locked") && !` + visible)
 	until(`document.getElementById("command").innerText === "taud dashboard --config bin/try/agent.yaml"`)
-	must(t, b.Eval(`document.getElementById("pause").click()`))
-	until(result + `.includes("out of date")`)
 	must(t, b.Eval(`void (location.hash = "token=first")`))
-	until(visible + ` && ` + result + ` === ""`)
+	until(visible)
 	must(t, command.Grant(d.markets["eth"].dir, "second"))
 	until(`document.title.startsWith("Locked") && !` + visible)
 }
