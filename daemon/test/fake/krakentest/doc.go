@@ -25,6 +25,9 @@
 // an amend may move a trigger past the market, whether a triggered stop can be amended, which prices a
 // query then shows, or whether an amend counts as a call. Rules.Amends has each possible behaviour.
 //
+// The cursors, the announced maintenance and a key's valid_until follow Kraken's reference of
+// 2026-11-13. [Address] has the lockout that its guide to errors describes.
+//
 // github.com/dc-deal/FiniexTestingIDE reports on real orders from autumn 2026. A waiting stop order
 // to buy locks its money, and a closed order shows its fee at once. Closed orders can be looked up
 // by the client's ID, a second order with the same ID is refused, and a query for an unknown order
