@@ -31,3 +31,32 @@ func TestMarketsOfOneKeyReadTheHistoryOnce(t *testing.T) {
 		t.Errorf("expected 5 pages, found %d", pages)
 	}
 }
+
+func TestClosedOrdersAreReadToTheirEndOrNotAtAll(t *testing.T) {
+	const orders = 120
+	const withoutCursor = `{"error":[],"result":{"closed":{"O1":{"status":"closed"}},"count":120}}`
+	for name, fault := range map[string]krakentest.Fault{
+		"an outage":                 {Status: 502},
+		"an expired cursor":         {Errors: []string{"EGeneral:Invalid arguments:cursor"}},
+		"a gateway without cursors": {Body: withoutCursor},
+	} {
+		m := newMarket(t, nil)
+		since := m.clock.Now().UnixMilli()
+		for range orders {
+			m.server.Place(krakentest.Order{Side: "buy", Volume: val("1"), Limit: val("1"), Status: "canceled"})
+		}
+		fault.Method = "ClosedOrders"
+		m.server.Fail(krakentest.Fault{Method: "ClosedOrders"}) // The first page is served.
+		m.server.Fail(fault)
+		if got, err := m.venue.driver.Ended(m.ctx(), since); err == nil {
+			t.Errorf("%s: expected an error, found %d orders", name, len(got))
+		}
+		m.clock.Advance(30 * time.Second)
+		if got, err := m.venue.driver.Ended(m.ctx(), since); err != nil || len(got) != orders {
+			t.Errorf("after %s: expected %d orders, found %d and %v", name, orders, len(got), err)
+		}
+		if log := strings.Join(m.server.Log(), " "); strings.Contains(log, "ofs=") {
+			t.Errorf("%s: expected no deprecated offset, found %s", name, log)
+		}
+	}
+}

@@ -38,8 +38,9 @@ type listing struct {
 	selection
 	from   int64 // since on the exchange's clock
 	oldest int64 // the same, or the time from which the history is added
-	until  int64 // Unix seconds on the exchange's clock; 0 if that clock is unknown
 	seen   int64 // closed orders read so far, of any pair
+	// cursor is that of the next page, or "" before the first.
+	cursor string
 	// inHistory is set once the pages have passed from, so that all further ones are older.
 	inHistory bool
 	orders    []spot.OrderReport
@@ -106,18 +107,14 @@ func (d *driver) begin(ctx context.Context, s selection, keep reserve) (_ *listi
 	if s.history {
 		l.oldest -= venue.LookBack.Milliseconds()
 	}
-	if !d.clock.at.IsZero() { // an order that is in flight now has a deadline at most maxLead ahead
-		l.until = d.ServerTime().Add(maxLead+venue.ListsLag).Unix() + 1
-	}
 	return l, l.add(d.pair, open, spot.Open)
 }
 
 // list returns the orders since a Unix time in milliseconds. It omits margin orders.
 //
 // On a shared account, the list may take more calls than the rate limit allows at once. So after an
-// error, the next call for the same time resumes at the page that failed. Pages are newest first:
-// an order that closes meanwhile makes others appear twice, but none is skipped. The list ends
-// soon after the first call, so that a busy neighbour can't keep it growing.
+// error, the next call for the same time resumes at the page that failed. Pages are newest first, and
+// each follows the cursor of the one before, so a busy neighbour can't keep the list growing.
 func (d *driver) list(ctx context.Context, s selection, keep reserve) ([]spot.OrderReport, error) {
 	if l := d.listing; l == nil || l.selection != s || s.by == byClose && l.seen == 0 {
 		begun, err := d.begin(ctx, s, keep)
@@ -133,15 +130,21 @@ func (d *driver) list(ctx context.Context, s selection, keep reserve) ([]spot.Or
 	for range maxPages {
 		closed, f := d.nextPage(ctx, l, keep)
 		if d.paused(f) != nil {
+			if l.cursor != "" && (f.refused() || f.undocumented) { // The cursor may have expired.
+				d.listing = nil
+			}
 			return nil, fmt.Errorf("closed orders: %w", f)
 		}
 		if err := l.add(d.pair, closed.Closed, spot.Closed); err != nil {
 			return nil, err
 		}
 		l.seen += int64(len(closed.Closed))
-		count, counted := closed.Count.Count()
-		atEnd := len(closed.Closed) == 0 || counted && l.seen >= count
-		if atEnd || l.inHistory && l.seen >= historyOrders {
+		l.cursor = string(closed.Cursor.Next)
+		if count, _ := closed.Count.Count(); l.cursor == "" && count > l.seen { // A gateway ignores cursors.
+			d.listing = nil
+			return nil, fmt.Errorf("closed orders: expected a cursor after %d of %d, found none", l.seen, count)
+		}
+		if l.cursor == "" || l.inHistory && l.seen >= historyOrders {
 			d.listing = nil
 			d.listedAt = d.client.now()
 			return l.orders, nil
@@ -154,17 +157,20 @@ func (d *driver) list(ctx context.Context, s selection, keep reserve) ([]spot.Or
 func (d *driver) nextPage(ctx context.Context, l *listing, keep reserve) (closed closedOrders, f *failure) {
 	start := l.oldest/1000 - 1 // the exchange's start is exclusive
 	// The new markets of a shared key ask for the same pages of the history, and so read them only once.
-	if l.inHistory && d.client.shared() {
-		defer d.client.needing(flat)()
+	// All pages have one start, because a cursor need not work with another.
+	if l.history && d.client.shared() {
 		start = time.Unix(start, 0).Truncate(24 * time.Hour).Unix()
 	}
-	form := url.Values{
-		"start":     {strconv.FormatInt(max(start, 0), 10)},
-		"closetime": {l.by},
-		"ofs":       {strconv.FormatInt(l.seen, 10)},
+	if l.inHistory && d.client.shared() {
+		defer d.client.needing(flat)()
 	}
-	if l.until != 0 && (!d.client.shared() || d.client.need != flat) { // else the pages serve every market
-		form.Set("end", strconv.FormatInt(l.until, 10))
+	form := url.Values{
+		"start":       {strconv.FormatInt(max(start, 0), 10)},
+		"closetime":   {l.by},
+		"with_cursor": {"true"},
+	}
+	if l.cursor != "" {
+		form.Set("cursor", l.cursor)
 	}
 	f = d.client.private(ctx, keep, "ClosedOrders", form, &closed)
 	return closed, f

@@ -91,7 +91,11 @@ type (
 	}
 	closedOrders struct {
 		Closed map[string]order `json:"closed"`
-		Count  amount           `json:"count"`
+		// Count is 0 if the request asks for a cursor, or for no count.
+		Count  amount `json:"count"`
+		Cursor struct {
+			Next amount `json:"next"` // empty on the last page
+		} `json:"cursor"`
 	}
 )
 
