@@ -80,6 +80,7 @@ func (d *daemon) newVenue(c *config.Config, s *core.State) (venue.Venue, error) 
 	}
 	if v, ok := live.(*kraken.Venue); ok {
 		v.InheritCount(checkCountFile(c))
+		v.KeepRejections(filepath.Join(c.Paths.StateDir, "kraken-rejected-key"))
 	}
 	// Save Kraken's rate-limit count across restarts. An edit of any market restarts all agents of
 	// an account, even one that has just traded.

@@ -27,6 +27,9 @@
 // Lease's last 10 s and after them, or if the daemon has restarted or halted since its last
 // renewal.
 //
+// In a ninth of the seeds at Kraken, and with -deadkey in all seeds, the owner deletes the key, and
+// provides a new one up to twelve minutes later. The dead key may be sent ten times in ten minutes.
+//
 // With -archive every seed has an archive. Its store fails, and on an exchange its volume is lost
 // or damaged, which is no cause to sell. The store may still fail in step 1, unless the volume
 // needs it. Step 3 judges the fetched archive. The user repeats a command only if it was lost

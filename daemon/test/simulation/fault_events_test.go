@@ -113,6 +113,8 @@ var kinds = append([]kind{
 	lasting(closed, kind{args: "5s 40s", live: true}),
 	lasting(limitOnly, kind{args: "40s", live: true}),
 	{name: "lag", args: "0s 3s 8s", live: true, apply: func(w *world, d string) { w.setLag(duration(d)) }},
+	{name: string(deadKey), undrawn: true, live: true, apply: (*world).deleteKey},
+	{name: "invalidkey", undrawn: true, live: true, apply: (*world).rejectKey},
 	{name: "nodeadline", undrawn: true, live: true, apply: func(w *world, _ string) { w.ignoreDeadlines() }},
 	{name: "aftercancel", undrawn: true, live: true, apply: (*world).refuseOrdersAfterCancel},
 	{name: "changes", undrawn: true, live: true, apply: (*world).setChanges},

@@ -122,6 +122,9 @@ func draw(seed uint64) script {
 		interval: pick(r, 5*time.Second, 5*time.Second, 10*time.Second, time.Minute, time.Minute, 5*time.Minute),
 		events:   []event{{name: "hold"}},
 	}
+	if *deadKeyFlag {
+		s.venue = "kraken"
+	}
 	for _, t := range traits {
 		if t.percent > 0 && r.IntN(100) < t.percent && (t.venues == "" || strings.Contains(t.venues, s.venue)) {
 			s.traits = append(s.traits, t.name)
@@ -160,6 +163,9 @@ func draw(seed uint64) script {
 	if seed%changesEvery == 5 {
 		how := pick(r, slices.Concat(krakentest.AmendBehaviours[1:], binancetest.ReplaceBehaviours[1:])...)
 		s.events = slices.Insert(s.events, 0, event{"changes", how})
+	}
+	if seed%deadKeyEvery == 6 && s.venue == "kraken" || *deadKeyFlag {
+		s.addDeadKey(r)
 	}
 	if *archiveFlag {
 		s.addArchive(r)

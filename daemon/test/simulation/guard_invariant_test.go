@@ -169,7 +169,7 @@ func (w *world) noteGuard(b books, served *submission) {
 func (w *world) guardException(b books) guardException {
 	g := &w.guard
 	p := w.process
-	refuses := slices.ContainsFunc([]condition{outage, closed, busy("order")}, w.during)
+	refuses := slices.ContainsFunc([]condition{outage, deadKey, closed, busy("order")}, w.during)
 	if refuses || w.venue == "kraken" && w.during(limitOnly) {
 		g.refusedAt = time.Now()
 	}

@@ -107,6 +107,8 @@ type portfolioWorld struct {
 	overloaded atomic.Bool
 	// mayFail is set while a gateway may fail requests, and so cause copies that the exchange refuses.
 	mayFail atomic.Bool
+	// keyIsDead is set once an agent's key was deleted.
+	keyIsDead atomic.Bool
 	// strategyDown is set while the strategy gives no valid response.
 	strategyDown atomic.Bool
 
@@ -165,10 +167,12 @@ func runPortfolio(t *testing.T, k keying, play func(*portfolioWorld)) {
 func (a *portfolioWorld) openKraken() {
 	named := strings.NewReplacer("BTC", "XBT").Replace
 	var all krakentest.Exchange
+	address := &krakentest.Address{}
 	for i, coin := range fiveCoins {
 		o := krakentest.Options{
 			Key: apiKey + a.secret(coin), Secret: apiSecret, Pair: named(coin) + "USDT", Base: named(coin),
 			Quote: "USDT", LotDecimals: 8, PairDecimals: 2, FeeBps: 10, Calls: 15, CallsPerSecond: 0.33,
+			Address: address,
 		}
 		if i > 0 && !a.subaccounts {
 			o.SameAccount = all[0]
@@ -398,6 +402,7 @@ func (a *portfolioWorld) serveExchange(rw http.ResponseWriter, r *http.Request, 
 	expected := has("EOrder:Invalid order") || has("EOrder:Unknown order") || has("-2013") || has("-2043") ||
 		has("Insufficient funds") && bytes.Contains(body, []byte("validate=true"))
 	expected = expected || a.mayFail.Load() && (reply.Code == http.StatusBadGateway || has("No amendable"))
+	expected = expected || has("EAPI:Invalid key") && a.keyIsDead.Load()
 	expected = expected || has("EService:Busy") && a.overloaded.Load()
 	expected = expected || (has("EAPI:Invalid nonce") || has("arguments:deadline")) && a.exchangeJitter.Load() > 0
 	if (reply.Code != http.StatusOK || has(`"error":["`)) && !expected {

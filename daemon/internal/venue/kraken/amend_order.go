@@ -49,6 +49,8 @@ func (d *driver) amend(ctx context.Context, form url.Values) *spot.Error {
 	switch {
 	case f == nil, strings.HasPrefix(f.text, nothingToAmend):
 		return nil
+	case f.invalidKey && f.rejected: // The change itself was not judged, and a swap would fare no better.
+		return &spot.Error{Kind: spot.Unsent, Text: f.text}
 	case f.status == http.StatusNotFound: // A gateway lacks the endpoint.
 		return &spot.Error{Kind: spot.Rejected, Text: f.text}
 	}

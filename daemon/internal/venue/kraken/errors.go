@@ -38,6 +38,8 @@ type failure struct {
 	unlisted bool
 	// staleNonce reports that the key has been used with a higher nonce.
 	staleNonce bool
+	// invalidKey reports that the exchange does not recognize the key: see rejected_key.go.
+	invalidKey bool
 	// overtaken reports that another market on the key has probably used that higher nonce.
 	overtaken bool
 	// timedOut reports that the call was given up.
@@ -106,7 +108,7 @@ func waiting(err error) *spot.Error {
 var (
 	// rejections are the errors that guarantee that nothing was executed.
 	rejections = []string{
-		"EAPI:Bad request", "EAPI:Feature disabled", "EAPI:Invalid key", invalidNonce,
+		"EAPI:Bad request", "EAPI:Feature disabled", invalidKey, invalidNonce,
 		"EAPI:Invalid signature", "EAPI:Permission denied", "EAccount:Invalid permissions",
 		"EAuth:Account temporary disabled", "EAuth:Account unconfirmed", "EAuth:", "EBM:limit exceeded",
 		lateDeadline, "EGeneral:Invalid arguments:volume", "EGeneral:Invalid arguments:price",
@@ -138,6 +140,8 @@ const (
 	counterFull    = "EAPI:Rate limit exceeded"
 	duplicateID    = "EGeneral:Invalid arguments:cl_ord_id not unique"
 	internalError  = "EGeneral:Internal error"
+	invalidKey     = "EAPI:Invalid key"
+	lockout        = "EGeneral:Temporary lockout"
 	invalidNonce   = "EAPI:Invalid nonce"
 	lateDeadline   = "EGeneral:Invalid arguments:deadline" // as after a slow request
 	restrictedMode = "EService:Market in"
@@ -178,6 +182,7 @@ func classify(list []string) *failure {
 		case begins(each, rejections) != "":
 			text = begins(each, rejections)
 			f.staleNonce = f.staleNonce || text == invalidNonce
+			f.invalidKey = f.invalidKey || text == invalidKey
 			f.transient = f.transient || strings.HasPrefix(text, restrictedMode) || text == lateDeadline
 			f.unlisted = f.unlisted || strings.HasPrefix(text, unknownName)
 		default:
@@ -211,6 +216,8 @@ func cause(text string) string {
 		return " (the coin is not offered in the account's country)"
 	case strings.HasPrefix(text, "EAPI:Invalid signature"):
 		return " (private-key is wrong, or the key has a two-factor password, which is not supported)"
+	case strings.HasPrefix(text, lockout):
+		return " (a client at this IP address may be sending a deleted or expired API key)"
 	}
 	return ""
 }

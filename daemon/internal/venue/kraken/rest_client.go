@@ -21,7 +21,8 @@ import (
 )
 
 // maxResponseBytes bounds a response before it is decoded. Only the list of open orders can exceed it,
-// because that has no pages and no filter by pair. About 4,000 orders fit.
+// because that has no filter by pair. About 4,000 orders fit. Its pages are not used, because each has
+// at most 100 orders and costs a call, so that 1,500 orders would take all the calls that an exit has.
 const maxResponseBytes = 2 << 20
 
 // client signs a request, sends it once, and decodes the response. It makes one call at a time.
@@ -32,6 +33,7 @@ type client struct {
 	nonces              *nonces
 	counter             *counter
 	countFile           countFile
+	rejected            *rejectedKey
 	machine             venue.Clock
 	http                *httpx.Once
 	tap                 *transcript.Tap
@@ -58,6 +60,7 @@ func newClient(url string, keyFile, secretFile credential.File, machine venue.Cl
 		last:       last,
 		nonces:     new(nonces),
 		counter:    new(counter),
+		rejected:   new(rejectedKey),
 		machine:    machine,
 		http:       httpx.NewOnce(maxResponseBytes),
 	}, nil
@@ -139,6 +142,10 @@ func (c *client) signed(ctx context.Context, keep reserve, method string, form u
 		c.noteAccess(method, form, &spot.Error{Kind: spot.Rejected, Text: err.Error()})
 		return &failure{text: err.Error()}
 	}
+	if err := c.admitKey(method, form); err != nil {
+		c.noteAccess(method, form, &spot.Error{Kind: spot.Rejected, Text: err.Error(), KeyRefused: true})
+		return &failure{text: err.Error()}
+	}
 	c.nonces.use(c.last.key)
 	nonce := strconv.FormatInt(c.nonces.next(c.machine.Wall()), 10)
 	values := url.Values{"nonce": {nonce}}
@@ -158,15 +165,17 @@ func (c *client) signed(ctx context.Context, keep reserve, method string, form u
 		c.counter.add(c.now().Add(travel), costOf(method))
 	}
 	f := c.send(request, body, into)
-	switch sent := f == nil || f.sent; {
-	case sent && !c.shared():
+	// The exchange can't count a call for a key that it does not recognize.
+	switch counted := f == nil || f.sent && !f.invalidKey; {
+	case counted && !c.shared():
 		c.counter.add(c.now(), costOf(method))
-	case !sent && c.shared():
+	case !counted && c.shared():
 		c.counter.add(c.now(), -costOf(method))
 	}
 	if f != nil {
 		f.private = true
 	}
+	c.noteKeyResult(f)
 	if f != nil && strings.HasPrefix(f.text, counterFull) {
 		c.counter.noteFull(c.now())
 	}

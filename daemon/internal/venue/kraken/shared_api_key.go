@@ -59,9 +59,10 @@ const (
 
 // Key is what the venues of one API key share. It is safe for concurrent use.
 type Key struct {
-	turn    chan struct{}
-	nonces  nonces
-	counter counter
+	turn     chan struct{}
+	nonces   nonces
+	counter  counter
+	rejected rejectedKey
 
 	mu          sync.Mutex           // guards all that follows, and is never held during I/O
 	responses   map[string]response  // by method and parameters
@@ -95,6 +96,7 @@ func (v *Venue) Share(k *Key) {
 	v.driver.client.pair = v.driver.config.Pair
 	v.driver.client.nonces = &k.nonces
 	v.driver.client.counter = &k.counter
+	v.driver.client.rejected = &k.rejected
 }
 
 var _ venue.Pacer = (*Venue)(nil)
