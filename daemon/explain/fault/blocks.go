@@ -205,6 +205,14 @@ var blocks = map[Code]Row{
 		Remedy:      "buying resumes when the exchange opens the market",
 		Outage:      Symptom,
 	},
+	reason.VenueMaintenance: {
+		Consequence: buysNothing,
+		Cause:       "the exchange has announced maintenance",
+		Remedy:      "buying resumes when the maintenance is due to end",
+		Ends:        ByItself,
+		Notify:      Never,
+		Help:        "See [Announced maintenance](../trading/exchanges.md#announced-maintenance).",
+	},
 	reason.BuyAndSell: {
 		Consequence: buysNothing,
 		Cause:       "the specs ask for a buy and a sale at the same tick",

@@ -26,6 +26,25 @@ type Access struct {
 	Unlisted, Restricted bool
 	// TooManyOpenOrders is true if a request has lately failed with ErrTooManyOpenOrders.
 	TooManyOpenOrders bool
+	// Maintenance is the next announced window that is not over. It is zero if none is known.
+	Maintenance Maintenance
+}
+
+// Maintenance is a time in which the exchange expects to execute no order, not even a stop.
+type Maintenance struct {
+	Start, End time.Time
+	// Near is true from shortly before Start, when a buy would be held through the window.
+	Near bool
+}
+
+// String returns the window for people, as in "from 2026-05-11 09:00 to 10:00 UTC".
+func (m Maintenance) String() string {
+	const dayAndTime = "2006-01-02 15:04"
+	endLayout := dayAndTime
+	if m.End.UTC().Format(time.DateOnly) == m.Start.UTC().Format(time.DateOnly) {
+		endLayout = "15:04"
+	}
+	return "from " + m.Start.UTC().Format(dayAndTime) + " to " + m.End.UTC().Format(endLayout) + " UTC"
 }
 
 // Prober is a venue that tracks its Access. No sale depends on it.

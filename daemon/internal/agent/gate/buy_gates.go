@@ -7,6 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/internal/lease"
 	"github.com/taudaemon/taudaemon/daemon/internal/loop"
+	"github.com/taudaemon/taudaemon/daemon/internal/venue"
 	"github.com/taudaemon/taudaemon/daemon/internal/venue/preflight"
 )
 
@@ -30,6 +31,7 @@ type Inputs struct {
 func Add(deps *loop.Deps, in Inputs) *Preflight {
 	checks := newPreflight(deps, in.Siblings)
 	deps.Gates = append(deps.Gates, loop.GateFunc(in.faultBlock), loop.GateFunc(in.proofBlock), checks)
+	deps.Gates = append(deps.Gates, loop.GateFunc(func() core.Block { return maintenanceBlock(checks.venue) }))
 	if deps.Archive != nil {
 		deps.Gates = append(deps.Gates, archiveGate{deps.Archive})
 	}
@@ -58,6 +60,19 @@ func (in Inputs) faultBlock() core.Block {
 func (in Inputs) proofBlock() core.Block {
 	if in.Unproven != nil && in.Unproven() {
 		return core.Block{Code: reason.SpecsNotProven}
+	}
+	return core.Block{}
+}
+
+// maintenanceBlock forbids buys shortly before announced maintenance, in which neither the daemon nor
+// its exchange stop could sell. v may be nil.
+func maintenanceBlock(v venue.Venue) core.Block {
+	prober, ok := v.(venue.Prober)
+	if !ok {
+		return core.Block{}
+	}
+	if window := prober.Access().Maintenance; window.Near {
+		return core.Block{Code: reason.VenueMaintenance, Detail: window.String()}
 	}
 	return core.Block{}
 }

@@ -543,6 +543,10 @@ var causes = []cause{
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.ResourceUnreadable}} },
 	},
 	{
+		name: "announced maintenance", parts: "blocks", blocks: reason.VenueMaintenance,
+		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.VenueMaintenance}} },
+	},
+	{
 		name: "not archived", parts: "blocks", blocks: reason.NotArchived,
 		set: func(w *world) { w.o.Blocks = []core.Block{{Code: reason.NotArchived}} },
 	},

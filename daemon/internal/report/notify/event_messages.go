@@ -38,6 +38,7 @@ const (
 	BuyMissed    Event = "buy-missed"
 	BurnFailed   Event = "burn-failed"
 	PartDenied   Event = "part-denied"
+	Maintenance  Event = "maintenance"
 	Rule         Event = "rule"
 	Problem      Event = "problem"
 	Resolved     Event = "resolved"

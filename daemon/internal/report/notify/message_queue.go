@@ -35,7 +35,7 @@ type queued struct {
 // never overtakes it.
 func (m *queued) urgency() int {
 	switch m.Event {
-	case Problem, Resolved, Halted, Stopped, Approval, OrderLeft, SoldByHand, WrittenOff:
+	case Problem, Resolved, Halted, Stopped, Approval, OrderLeft, SoldByHand, WrittenOff, Maintenance:
 		return 0
 	case Started, Summary:
 		return 2

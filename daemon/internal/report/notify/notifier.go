@@ -89,6 +89,8 @@ type Notifier struct {
 	askedAgain  time.Time
 	// missAnnounced is when a missed buy was last announced, if none has filled since.
 	missAnnounced time.Time
+	// maintenanceAnnounced is the start of the last maintenance that was announced.
+	maintenanceAnnounced time.Time
 	// lastBuyEnd is the venue's reason for the end of the last buy.
 	lastBuyEnd string
 	// pressed is the ID of the last request whose button was pressed. Another goroutine sets it.
@@ -245,6 +247,7 @@ func (n *Notifier) Observe(s loop.RunStatus, r *v1alpha1.Report) {
 	n.announceKeptCoins(s.State)
 	n.announceReplacedStop(s.State)
 	n.announceManualSale(s)
+	n.announceMaintenance(s)
 	n.announceDeniedPartialExit(s.State.PartialExit(&s.Boot.Params, s.State.LastPrice), s.State) // after the last try
 	n.announceRequest(s, r.UnixMilli)
 	n.narrator.tellRefusal(r)

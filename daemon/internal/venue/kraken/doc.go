@@ -19,11 +19,15 @@
 //
 // The pair's description is fetched again every 5 minutes, after every rejection, and before a stop
 // is cancelled. The status of the whole exchange is read then too (see system_status.go). The
-// estimate of the exchange's clock is a lower bound (see server_time.go).
+// estimate of the exchange's clock is a lower bound (see server_time.go). Announced maintenance is
+// read every 5 minutes (see announced_maintenance.go).
 //
 // However often it is called, a process keeps its private calls within the lowest tier's rate
 // limit, and leaves room for an exit (see rate_limit.go). Several markets can share a key (see
 // shared_api_key.go).
+//
+// A key that the exchange calls invalid is sent at most ten times in ten minutes, because more could
+// lock out every key at the IP address (see rejected_key.go).
 //
 // A nonce is the Unix time in milliseconds, and strictly increasing. If another program or a wrong
 // clock has moved the key's nonce ahead, the count moves to a larger scale (see
@@ -81,6 +85,9 @@
 // unless the count is kept (see rate_limit_persistence.go). A move that needs a cancel waits
 // until there is room for an exit too, so with short ticks it may be a few ticks late. On a shared
 // key, the balances and the status of a resting stop can be 40 s old.
+//
+// Kraken documents a filter cl_ord_id for QueryOrders, but not that it finds an order without its txid.
+// So an order whose txid is unknown is searched in both lists, which costs three calls.
 //
 // At a slow exchange, reading the pair's description after a rejection can occupy the open
 // connection, so that the next order must wait for a new one.

@@ -61,6 +61,9 @@ type driver struct {
 	open            openList
 	listing         *listing  // of Since, while it is incomplete
 	listedAt        time.Time // when the last one was complete
+
+	windows   []venue.Maintenance // by their start: see announced_maintenance.go
+	windowsAt time.Time           // when they were read
 }
 
 // New reads the credentials and makes no request. It fails if a credential is unreadable or

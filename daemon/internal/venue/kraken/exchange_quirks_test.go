@@ -74,7 +74,11 @@ func TestKeysExpiryIsReported(t *testing.T) {
 	m.venue.Account(t.Context())
 	m.server.Fail(krakentest.Fault{Method: "GetApiKeyInfo", Body: `{"error":[],"result":{"validUntil":"1900000000"}}`})
 	if got := m.venue.Inspect(t.Context(), m.order(core.Buy, "0", "0")).KeyExpires; got.Unix() != 1_900_000_000 {
-		t.Errorf("expected an expiry at 1900000000, found %v", got)
+		t.Errorf("validUntil: expected an expiry at 1900000000, found %v", got)
+	}
+	m.server.Change(func(r *krakentest.Rules) { r.KeyExpires = time.Unix(1_800_000_000, 0) })
+	if got := m.venue.Inspect(t.Context(), m.order(core.Buy, "0", "0")).KeyExpires; got.Unix() != 1_800_000_000 {
+		t.Errorf("valid_until: expected an expiry at 1800000000, found %v", got)
 	}
 }
 

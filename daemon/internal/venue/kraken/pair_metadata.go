@@ -24,11 +24,13 @@ const (
 	pairAge   = 5 * time.Minute
 	assetsAge = time.Hour
 	clockAge  = 10 * time.Minute
+	// maintenanceAge is the same for the announced maintenance.
+	maintenanceAge = 5 * time.Minute
 )
 
 // RequestsPerMinute returns how many public calls the ticks and probes make, besides those for the bid.
 func RequestsPerMinute(interval time.Duration) (requests float64) {
-	for _, age := range []time.Duration{pairAge, assetsAge, max(clockAge, interval)} {
+	for _, age := range []time.Duration{pairAge, assetsAge, maintenanceAge, max(clockAge, interval)} {
 		requests += float64(time.Minute) / float64(age)
 	}
 	return requests
@@ -58,6 +60,7 @@ func (d *driver) Market() spot.Market {
 		SelfTradeBuy:  "cancel-newest",
 		SelfTradeSell: "cancel-oldest",
 		TakerRate:     d.takerRate,
+		Maintenance:   d.nextMaintenance(),
 	}
 	if p := d.pair; p != nil {
 		m.Lot = p.lot()
@@ -75,6 +78,7 @@ func (d *driver) Refresh(ctx context.Context, why spot.RefreshReason) error {
 	case spot.ForProbe:
 		if d.pair != nil && d.checkRateLimit() == nil {
 			d.refreshPair(ctx)
+			d.refreshMaintenance(ctx)
 		}
 		return nil
 	case spot.BeforeNotFound:

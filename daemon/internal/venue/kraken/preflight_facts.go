@@ -3,7 +3,6 @@ package kraken
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/url"
 	"slices"
@@ -26,9 +25,12 @@ var neededRights = []struct{ id, name string }{
 
 // keyInfo describes a key. The response also holds the key itself, which is never decoded.
 type keyInfo struct {
-	Account     string          `json:"iban"`
-	Permissions []string        `json:"permissions"`
-	ValidUntil  json.RawMessage `json:"validUntil"` // Unix seconds, as text or as a number; 0 for never
+	Account     string   `json:"iban"`
+	Permissions []string `json:"permissions"`
+	// The expiry is in Unix seconds, and 0 for never. The documented schema has the first name, and
+	// its example the second.
+	ValidUntil        amount `json:"valid_until"`
+	ExampleValidUntil amount `json:"validUntil"`
 }
 
 // AccountID implements venue.Identifier.
@@ -54,12 +56,13 @@ func (d *driver) Describe(ctx context.Context) (f venue.Facts) {
 	for _, right := range neededRights {
 		f.Rights = append(f.Rights, venue.Right{Name: right.name, Granted: granted(right.id)})
 	}
-	seconds, err := strconv.ParseInt(strings.Trim(string(key.Value.ValidUntil), `"`), 10, 64)
+	seconds, err := strconv.ParseInt(string(cmp.Or(key.Value.ValidUntil, key.Value.ExampleValidUntil)), 10, 64)
 	if err == nil && seconds > 0 {
 		f.KeyExpires = time.Unix(seconds, 0)
 	}
 	f.MayWithdraw = granted("withdraw-funds")
 	f.Market = d.marketStatus(ctx)
+	d.refreshMaintenance(ctx)
 	f.Fee = d.takerFee(ctx)
 	d.takerRate = cmp.Or(f.Fee.Value.Buy, d.takerRate)
 	return f

@@ -14,7 +14,8 @@ import (
 
 // systemStatus is the response of SystemStatus.
 type systemStatus struct {
-	Status string `json:"status"`
+	Status      string             `json:"status"`
+	Maintenance []maintenanceEvent `json:"upcoming_maintenance"`
 }
 
 // checkSystemStatus reads the status of the whole exchange, if the pair is online.

@@ -184,7 +184,9 @@ func (v *Venue) Access() venue.Access {
 	if latency.Response > 0 && log.outage.cause.TimedOut {
 		access.Outage = ""
 	}
-	if status := v.driver.Market().Status; status != "" {
+	market := v.driver.Market()
+	access.Maintenance = market.Maintenance
+	if status := market.Status; status != "" {
 		access.Outage = "the market's status is " + status
 		access.Unlisted = status == core.Delisted
 	}

@@ -28,6 +28,8 @@ type Market struct {
 	// TakerRate and FeeInCoins serve the estimate of a fee.
 	TakerRate  fixed.Value
 	FeeInCoins bool
+	// Maintenance is as in venue.Access.
+	Maintenance venue.Maintenance
 }
 
 // tooSmall returns why a quantity at a price is below the minimums, or "". A price of 0 is unknown.
