@@ -382,6 +382,7 @@ func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id s
 		w.quarantine = decision.Quarantine
 		w.approver.see(decision.Request)
 	}
+	w.shutDown = w.shutDown || kind == ledger.KindShutdown
 	if kind == ledger.KindCommand {
 		var c core.Command
 		check(json.Unmarshal(body, &c))

@@ -63,14 +63,15 @@ func sendsNoDeadKey(w *world, _ books) error {
 	if !ok {
 		return nil
 	}
-	return checkDeadKeyRequests(k.Address().InvalidKeys())
+	// The daemon can't count a rejection that a fault has hidden.
+	return checkDeadKeyRequests(k.Address().InvalidKeys(), mostDeadKeyRequests+w.hitsWithDeadKey)
 }
 
-func checkDeadKeyRequests(sent []time.Time) error {
-	for i := mostDeadKeyRequests; i < len(sent); i++ {
-		if took := sent[i].Sub(sent[i-mostDeadKeyRequests]); took <= 10*time.Minute {
+func checkDeadKeyRequests(sent []time.Time, most int) error {
+	for i := most; i < len(sent); i++ {
+		if took := sent[i].Sub(sent[i-most]); took <= 10*time.Minute {
 			return fmt.Errorf("expected at most %d requests with a dead key in ten minutes, found one more within %v",
-				mostDeadKeyRequests, took.Round(time.Second))
+				most, took.Round(time.Second))
 		}
 	}
 	return nil
@@ -107,7 +108,7 @@ func TestDeadKeyLocksNoOtherAgentOut(t *testing.T) {
 				}
 			}
 			sent := btc.Address().InvalidKeys()
-			if err := checkDeadKeyRequests(sent); err != nil {
+			if err := checkDeadKeyRequests(sent, mostDeadKeyRequests); err != nil {
 				t.Errorf("%+v: %v", c, err)
 			}
 			a.setPrice(1800, "BTC", "ETH") // A gap passes the limit of an exchange stop.

@@ -23,14 +23,16 @@ import (
 //     further rejection.
 //  2. An order that would sell may skip that pause, once in exitProbeAge.
 //  3. Any response that shows the key to be valid ends the pauses, and so does another key.
-//  4. A lockout lengthens the pause too, because it hides the rejection. An outage does not, or an
-//     exit would wait long after it.
+//  4. Such a request counts as rejected from when it is sent, because a lockout, a lost response or
+//     a crash may hide the rejection. But until sureRejections, an outage does not lengthen the
+//     pause, or a good key's exit would wait long after it.
 //
 // So a rejected key is sent at most ten times in ten minutes: at 0, 0, 0, 5, 15, 35, 75, 155 and
-// 315 s, and once for an exit.
+// 315 s, and once for an exit. Only a response that is lost in the first 35 s adds another.
 
 const (
 	freeRejections  = 3
+	sureRejections  = 6
 	firstKeyPause   = 5 * time.Second
 	longestKeyPause = 5 * time.Minute
 	exitProbeAge    = 10 * time.Minute
@@ -105,30 +107,32 @@ func maySell(method string, form url.Values) bool {
 	return method == "AmendOrder" || isOrder(method, form) && form.Get("type") == "sell"
 }
 
-// admitKey returns why a call must not be sent with the key now, or nil.
-func (c *client) admitKey(method string, form url.Values) error {
+// admitKey returns why a call must not be sent with the key now, or nil. probe reports that the call
+// has been counted as rejected.
+func (c *client) admitKey(method string, form url.Values) (probe bool, _ error) {
 	r := c.rejected
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.pause() == 0 || r.Digest != c.keyDigest() {
-		return nil
+		return false, nil
 	}
 	now := c.now()
 	if left := r.SentAt.Add(r.pause()).Sub(now); left > 0 {
 		probedLately := !r.ExitAt.IsZero() && now.Sub(r.ExitAt) <= exitProbeAge
 		if probedLately || !maySell(method, form) {
-			return fmt.Errorf("%s (to avoid a lockout, this key is not sent again until %s)",
+			return false, fmt.Errorf("%s (to avoid a lockout, this key is not sent again until %s)",
 				invalidKey, c.machine.Wall().Add(left).UTC().Format(time.TimeOnly))
 		}
 		r.ExitAt = now
 	}
+	r.Rejections++
 	r.SentAt = now // before the response, so that no other market and no next process probes too
 	c.saveRejections()
-	return nil
+	return true, nil
 }
 
-// noteKeyResult takes the result of a signed call.
-func (c *client) noteKeyResult(f *failure) {
+// noteKeyResult takes the result of a signed call, and what admitKey has returned for it.
+func (c *client) noteKeyResult(f *failure, probe bool) {
 	r := c.rejected
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -137,14 +141,16 @@ func (c *client) noteKeyResult(f *failure) {
 		if digest := c.keyDigest(); digest != r.Digest {
 			r.keyRecord = keyRecord{Digest: digest}
 		}
-		r.Rejections++
+		if !probe {
+			r.Rejections++
+		}
 		r.SentAt = c.now()
 	case r.Rejections == 0:
 		return
 	case f.showsValidKey():
 		r.keyRecord = keyRecord{}
-	case strings.Contains(f.text, lockout) && r.pause() > 0 && r.Digest == c.keyDigest():
-		r.Rejections++
+	case probe && (!f.sent || r.Rejections <= sureRejections && !strings.Contains(f.text, lockout)):
+		r.Rejections--
 	default:
 		return
 	}

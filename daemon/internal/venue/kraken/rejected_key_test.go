@@ -80,7 +80,7 @@ func TestExitSkipsTheKeysPauseOnce(t *testing.T) {
 	}
 }
 
-func TestOnlyALockoutLengthensTheKeysPause(t *testing.T) {
+func TestOutageKeepsTheKeysFirstPauseShort(t *testing.T) {
 	for text, want := range map[string]bool{"EService:Unavailable": false, lockout: true} {
 		m := newMarket(t, nil)
 		m.setKeyDead(true)

@@ -142,7 +142,8 @@ func (c *client) signed(ctx context.Context, keep reserve, method string, form u
 		c.noteAccess(method, form, &spot.Error{Kind: spot.Rejected, Text: err.Error()})
 		return &failure{text: err.Error()}
 	}
-	if err := c.admitKey(method, form); err != nil {
+	probe, err := c.admitKey(method, form)
+	if err != nil {
 		c.noteAccess(method, form, &spot.Error{Kind: spot.Rejected, Text: err.Error(), KeyRefused: true})
 		return &failure{text: err.Error()}
 	}
@@ -175,7 +176,7 @@ func (c *client) signed(ctx context.Context, keep reserve, method string, form u
 	if f != nil {
 		f.private = true
 	}
-	c.noteKeyResult(f)
+	c.noteKeyResult(f, probe)
 	if f != nil && strings.HasPrefix(f.text, counterFull) {
 		c.counter.noteFull(c.now())
 	}
