@@ -40,8 +40,9 @@ func (d *driver) refreshMaintenance(ctx context.Context) {
 		return
 	}
 	var s systemStatus
-	f := d.client.public(ctx, "SystemStatus", nil, &s) // A pause for its rate limit could hold up a sale.
-	if f == nil || f.timedOut {                        // At a slow exchange, each timeout would cost the open connection.
+	// A rate limit of this request starts no pause, because that could hold up a sale.
+	f := d.client.public(ctx, "SystemStatus", nil, &s)
+	if f == nil || f.timedOut { // At a slow exchange, each timeout would cost the open connection.
 		d.windowsAt = d.client.now()
 	}
 	if f != nil {
