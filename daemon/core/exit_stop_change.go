@@ -27,12 +27,16 @@ import (
 // saleRestMS is for how long a sale may rest although the bid meets its limit, in milliseconds.
 const saleRestMS = 3000
 
+// oldestReadingMS is how much older than a change its step's prices can be at a slow exchange. An earlier time
+// shows that the clock has gone back.
+const oldestReadingMS = 60_000
+
 // SaleRests reports whether the exchange stop has been changed into the sale, and has not filled yet.
 func (s *State) SaleRests() bool { return s.Protected() && s.Open.Stop.SellingMS != 0 }
 
 // SaleIsDue reports whether such a sale is so new at the Unix time ms that its fill is expected at any moment.
 func (s *State) SaleIsDue(ms int64) bool {
-	return s.SaleRests() && max(ms-s.Open.Stop.SellingMS, s.Open.Stop.SellingMS-ms) < saleRestMS
+	return s.SaleRests() && s.Open.Stop.SellingMS-oldestReadingMS < ms && ms < s.Open.Stop.SellingMS+saleRestMS
 }
 
 // awaitsStopConfirmation reports whether the open order is an exchange stop that the venue repeats

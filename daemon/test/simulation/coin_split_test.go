@@ -29,8 +29,9 @@ func TestSplitEndsThePositionWithoutASaleLong(t *testing.T) {
 					w.stepFor(30 * time.Second)
 					w.splitCoin(c.coins, c.price)
 					state := must(replayed(w.ledgerDir()))
-					got := fmt.Sprintf("sold=%t paused=%t loss=%t", w.exchange.books().coins < fixed.One/1000, state.Latch.Split,
-						state.RealizedPnL < -state.Capital/20)
+					sold := w.exchange.books().coins < fixed.One/1000
+					lost := state.RealizedPnL < -state.Capital/20
+					got := fmt.Sprintf("sold=%t paused=%t loss=%t", sold, state.Latch.Split, lost)
 					want := fmt.Sprintf("sold=%t paused=%t loss=%t", !c.split, c.split, !c.split)
 					if got != want || state.Position.Qty != 0 || w.stopIsOpen() {
 						t.Errorf("%s %s %+v: want %s, got %s with a position of %s",

@@ -37,7 +37,7 @@ const (
 	recoveredGap = "a gap recovers"
 	raisedStop   = "a gap passes only the raised stop"
 	earlySale    = "the price turns above the dead daemon's stop"
-	slowSwap     = "the fall begins during a slow swap"
+	slowSwap     = "the fall begins during a slow swap or sale"
 )
 
 // fallEvidence is what a run remembers of a fall.
@@ -235,6 +235,10 @@ func (w *world) unprotected() bool { return w.holding() && len(w.exchange.books(
 // validatesFirst keeps failedSwap from excusing a cancel that an overload should have prevented.
 func validatesFirst(w *world, s *submission) error {
 	f := &w.fall
+	if s.change && f.stake > 0 && len(w.sales) > 0 { // A sale that misses guards no more than a cancel does.
+		f.cancelled = cmp.Or(f.cancelled, time.Now())
+		f.slowest = w.delays.longest(privateCalls, publicCalls, priceSources, diskWrites)
+	}
 	if s.side != "" || f.stake == 0 || !slices.ContainsFunc(w.exchange.books().open(), func(o order) bool {
 		return o.stop && o.id == s.id
 	}) {
