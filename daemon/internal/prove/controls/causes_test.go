@@ -491,6 +491,10 @@ var causes = []cause{
 		},
 	},
 	{
+		name: "the pause after a split", parts: "command", blocks: reason.CoinSplit,
+		set: func(w *world) { w.command(core.Command{Split: true}) },
+	},
+	{
 		name: "flatten", parts: "command", blocks: reason.Flatten, exits: reason.Flatten,
 		set: func(w *world) { w.command(core.Command{Control: controlcmd.Flatten}) },
 	},
