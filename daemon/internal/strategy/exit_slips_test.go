@@ -66,6 +66,7 @@ func TestPushedExitSellsUnlessItLeavesADoubt(t *testing.T) {
 		{`{"want": "flat", "why": "a "b"", "ticker": "DOGEUSD"}`, refused + "ticker:"},
 		{`{"want": "flat", "ticker": "KRAKEN:ETHUSD", "symbol": "ETH", "pair": "eth / usd"}`, "flat"},
 		{`{"want": "flat", "market": "{{ticker}}", "ticker": "${x}", "symbol": 7, "pair": "n/a"}`, "flat"},
+		{`{"want": "flat", "ticker": {"last": 2000}, "pair": ["ETH", "USD"]}`, "flat"},
 		{`{"want": "long", "ticker": "ETHUSD"}`, refused + "unknown key"},
 		{`{"want": "long", "market": "{{ticker}}"}`, refused + "market:"},
 		{`want=flat&market=DOGE%`, refused + "market:"},

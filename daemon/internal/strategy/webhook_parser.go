@@ -141,7 +141,8 @@ func (s signal) checkMarket(want core.Want, market string) error {
 func (s signal) checkExitMarket(market string) error {
 	for _, key := range exitMarketKeys {
 		switch s[key].(type) {
-		case bool, json.Number:
+		case string, badlyEncoded, conflict:
+		default:
 			continue
 		}
 		named, err := s.text(key)
