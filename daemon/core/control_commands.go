@@ -48,7 +48,9 @@ type Latch struct {
 }
 
 // PausedByUser reports whether a pause is in force that has no reason of its own.
-func (l *Latch) PausedByUser() bool { return l.Paused && l.Unrecorded == "" && !l.ManualSale && !l.Split }
+func (l *Latch) PausedByUser() bool {
+	return l.Paused && l.Unrecorded == "" && !l.ManualSale && !l.Split
+}
 
 // Incident returns the ID of the pause, flatten or halt in force, such as "m3", or "".
 func (s *State) Incident() string {

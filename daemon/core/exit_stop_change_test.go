@@ -138,8 +138,8 @@ func TestRestingSaleIsChangedAgainOrSwapped(t *testing.T) {
 		{"99.9", 0, "keep"},
 		{"99.9", 2999, "keep"},
 		{"99.9", 3000, "swap"},
-		{"99.9", -2999, "keep"}, // The clock has stepped back.
-		{"99.9", -3000, "swap"},
+		{"99.9", -59_999, "keep"}, // The prices are older than the change.
+		{"99.9", -60_000, "swap"}, // The clock has stepped back.
 		{"99.899999999", 0, "sell at 97.901999999"},
 		{"99.899999999", 3000, "sell at 97.901999999"},
 	} {

@@ -76,6 +76,7 @@ func sameAccount(a, b *core.State) bool {
 		a.Foreign == b.Foreign &&
 		covered == b.Covered &&
 		a.Chain == b.Chain &&
+		a.UnrecordedLosses == b.UnrecordedLosses &&
 		a.Capital == b.Capital
 }
 

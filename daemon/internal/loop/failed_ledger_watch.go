@@ -65,7 +65,8 @@ func (l *Loop) checkStopWithoutLedger(ctx context.Context, now time.Duration) (u
 		return false
 	}
 	o := core.StepObservation{First: breach.First, Reading: reading}
-	if result := l.Executor.LowerStopWithoutLedger(o); result != "" { //nolint:contextcheck // an order has its own deadline
+	result := l.Executor.LowerStopWithoutLedger(o) //nolint:contextcheck // an order has a deadline of its own
+	if result != "" {
 		l.Log.Info("the price has passed the stop order's limit while the ledger can't be written", "then", result)
 	}
 	return true
