@@ -298,8 +298,9 @@ var problems = map[Code]Row{
 	CandlesLate: {
 		Consequence: buysNothing,
 		Cause:       "the exchange delivers its candles too late",
-		Remedy:      "if this lasts, name another exchange in spec.strategy.candles, or use a longer spec.tick.interval",
-		Notify:      AtOnce,
+		Remedy: "if this lasts, name another exchange in spec.strategy.candles, or use a longer " +
+			"spec.tick.interval",
+		Notify: AtOnce,
 		Help: "Two candles in a row arrived more than one interval after their close, or before the candle of " +
 			"an entry in `strategy.series`. The strategy still gets them, and its exits still sell.",
 	},

@@ -39,10 +39,12 @@ func TestUnclearStopIsRepeated(t *testing.T) {
 		"always unclear":         {always: unclear, want: core.Ambiguous, tries: 10},
 		"the copy is rejected":   {first: script{unclear, rejected}, want: core.Ambiguous, tries: 2},
 		"the copy meets a limit": {first: script{unclear, limited}, want: core.Ambiguous, tries: 2},
-		"the copy would trigger": {first: script{unclear, errWouldTrigger}, want: core.Pending, tries: 3, triggered: true},
-		"an unknown error":       {always: undocumented, want: core.Ambiguous, tries: 1},
-		"a duplicate at once":    {always: duplicate, want: core.Ambiguous, tries: 1},
-		"a rejection":            {always: rejected, want: core.Rejected, tries: 1},
+		"the copy would trigger": {
+			first: script{unclear, errWouldTrigger}, want: core.Pending, tries: 3, triggered: true,
+		},
+		"an unknown error":    {always: undocumented, want: core.Ambiguous, tries: 1},
+		"a duplicate at once": {always: duplicate, want: core.Ambiguous, tries: 1},
+		"a rejection":         {always: rejected, want: core.Rejected, tries: 1},
 	} {
 		instant(t, name, func(x *exchange) {
 			x.script = map[string]script{"Place": c.first}
