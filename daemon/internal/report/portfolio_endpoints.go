@@ -25,7 +25,7 @@ func HandlePortfolio(mux *http.ServeMux, servers func() []*Server, statuses func
 		var wrong []string
 		for _, row := range Summarize(statuses()).Agents {
 			if !row.Status.Ready() {
-				wrong = append(wrong, fmt.Sprintf("%s: %s", row.Name, row.Problem))
+				wrong = append(wrong, fmt.Sprintf("%s: %s", row.Name, withoutHaltMessage(row.Status.NotReady)))
 			}
 		}
 		respond(w, strings.Join(wrong, "\n"))

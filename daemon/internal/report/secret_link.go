@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/explain/status"
 )
 
 // openPatterns are served without a token. The page at / is the same for every agent, and the buttons
@@ -30,4 +32,12 @@ func RequireLink(mux *http.ServeMux, mayRead func(*http.Request) bool, commandFl
 		http.Error(w, "Send the token of the dashboard's secret link as a bearer token. This command prints one:\n"+
 			"taud dashboard"+commandFlags, http.StatusUnauthorized)
 	})
+}
+
+// withoutHaltMessage keeps only the reason code of a halt, because its message can name the stop price.
+func withoutHaltMessage(n status.NotReady) status.NotReady {
+	if n.Code == status.Halted {
+		n.Detail, _, _ = strings.Cut(n.Detail, ":")
+	}
+	return n
 }

@@ -107,8 +107,12 @@ func Listen(o Options) (*Server, error) {
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
 		respond(w, s.Hung())
 	})
-	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
-		respond(w, notReady(s.state.Load(), s.loadFence(), s.loadWaiting(), time.Now(), s.limit).String())
+	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, r *http.Request) {
+		why := notReady(s.state.Load(), s.loadFence(), s.loadWaiting(), time.Now(), s.limit)
+		if o.MayRead != nil && !o.MayRead(r) {
+			why = withoutHaltMessage(why)
+		}
+		respond(w, why.String())
 	})
 	mux.HandleFunc("GET /statusz", s.statusz)
 	mux.Handle("GET /metrics", metricsHandler(s.metrics.registry))

@@ -135,6 +135,29 @@ func get(t *testing.T, s *Server, path string) (int, string) {
 	return resp.StatusCode, string(b)
 }
 
+func TestReadyzHidesTheMessageOfAHaltOnAHost(t *testing.T) {
+	s, err := Listen(Options{Listen: "127.0.0.1:0", Name: "eth", MayRead: func(*http.Request) bool { return false }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.listener.Close()
+	s.Set(Snapshot{Report: v1alpha1.Report{
+		Phase: v1alpha1.PhaseHalted, Reason: "CommitFailed", Message: "the position is kept under its stop at 97",
+	}})
+	portfolio := http.NewServeMux()
+	HandlePortfolio(portfolio, nil, func() []Status { return []Status{s.Status()} }, nil)
+	for want, mux := range map[string]*http.ServeMux{
+		"halted: CommitFailed\n":      s.mux,
+		"eth: halted: CommitFailed\n": portfolio,
+	} {
+		w := httptest.NewRecorder()
+		mux.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/readyz", nil))
+		if got := w.Body.String(); w.Code != http.StatusServiceUnavailable || got != want {
+			t.Errorf("want 503 and %q, got %d and %q", want, w.Code, got)
+		}
+	}
+}
+
 func TestHTTP(t *testing.T) {
 	s := start(t)
 	s.Waiting("recovering the ledger")
