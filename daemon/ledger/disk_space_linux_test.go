@@ -66,6 +66,9 @@ func TestFullDiskIsMetWithTheReserveLong(t *testing.T) {
 	if s, err := l.Space(); err != nil || s.Reserve != 0 || !s.Stop {
 		t.Errorf("at the end: %+v, %v", s, err)
 	}
+	if err := l.ProbeWrite(); !errors.Is(err, unix.ENOSPC) {
+		t.Errorf("expected a probe to find no room for a segment, found %v", err)
+	}
 	l.Close()
 	if result, err := Verify(filepath.Join(dir, "ledger"), VerifyOptions{}); err != nil || result.Head.Size != end {
 		t.Errorf("expected a whole ledger of %d records, found %+v, %v", end, result, err)

@@ -28,6 +28,9 @@ func (l *Ledger) ProbeWrite() error {
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteAt(make([]byte, probeBytes), l.size) // The offset finds a limit on a file's size.
+	_, err = f.WriteAt(make([]byte, probeBytes), l.size)          // The offset finds a limit on a file's size.
+	if err == nil && !exists(filepath.Join(l.dir, reserveName)) { // Open needs room to copy the last segment.
+		err = osFile{f}.allocate(l.segmentBytes)
+	}
 	return errors.Join(err, f.Sync(), f.Close(), os.Remove(path))
 }
