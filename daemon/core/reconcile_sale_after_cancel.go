@@ -36,7 +36,8 @@ type StopCancel struct {
 	LastMS int64 `json:"last_ms"`
 	// Surplus is the highest balance beyond the position since just before the cancel, in base units.
 	Surplus fixed.Value `json:"spare,omitzero"`
-	// Booked is how much of the sells since MS has been booked for a shortfall, in base units.
+	// Booked is how much of the sells since MS has been booked for a shortfall, or before their
+	// order had ended, in base units.
 	Booked fixed.Value `json:"booked,omitzero"`
 	// Before is what the last tick before the first cancel found.
 	Before Spare `json:"before,omitzero"`
@@ -128,7 +129,7 @@ func (s *State) noteAdoptedSale(a *Adoption) {
 	ended := max(a.ManualSale.MS, a.ManualSale.EndMS)
 	switch c := &s.Position.Cancel; {
 	case c.MS == 0:
-	case c.Counts(ended) && !a.AfterCancel:
+	case c.Counts(ended) && (!a.AfterCancel || a.Unfinished):
 		c.Booked += a.Qty
 	default:
 		c.MS = max(c.MS, ended+1)

@@ -60,13 +60,15 @@ func (p *Params) Conversion(s *State, a *Account, bid fixed.Value, ms int64) *Ad
 	if m.err != nil || err != nil || s.TooLittle(gone, bid) || price < below(min(bid, s.LastPrice), 1000) {
 		return nil
 	}
-	if below(price, 1000) > max(bid, s.LastPrice) { // More cash has arrived, which is no profit.
+	// More cash has arrived, which is no profit. But the market may have fallen since the conversion.
+	if below(price, 1000) > max(bid, s.LastPrice, s.Position.Entry) {
 		price = bid
 	}
 	sale := Sale{MS: ms, EndMS: ms, Qty: gone, Price: price}
 	adoption := p.SaleAdoption(s, "unlisted-"+strconv.FormatInt(ms, 10), sale, min(gone, s.Position.Qty))
 	if adoption != nil {
 		adoption.AfterCancel = true
+		adoption.Unfinished = a.Held > 0
 	}
 	return adoption
 }
@@ -80,7 +82,12 @@ func (s *State) Split(a *Account, bid func() fixed.Value) *Command {
 	if a == nil || a.Err != "" || !before.Known || s.Position.Qty == 0 || a.Total()/19 < held/10 {
 		return nil
 	}
+	// An owner who buys in a crash doubles the balance too, but pays for that, and needs no cancel.
 	price := bid()
+	added, _ := (a.Total() - held).Mul(price, fixed.Floor) // 0 on an overflow
+	if s.Protected() && s.Position.Cancel.MS == 0 || s.spare(a).Cash < before.Cash-added/2 {
+		return nil
+	}
 	oldCoin, err := fixed.MulDiv(price, a.Total(), held, fixed.Floor)
 	for _, last := range []fixed.Value{s.LastPrice, s.Position.Entry} {
 		if err == nil && price <= below(last, 4000) && oldCoin >= below(last, 3000) && below(oldCoin, 3000) <= last {

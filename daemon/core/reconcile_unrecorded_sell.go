@@ -53,6 +53,8 @@ type Adoption struct {
 	Selling bool `json:"selling,omitempty"`
 	// AfterCancel is true for a sale that only a cancel ties to the position: see reconcile_sale_after_cancel.go.
 	AfterCancel bool `json:"after_cancel,omitempty"`
+	// Unfinished is true if such a sale may be the first fills of an order that the venue lists when it ends.
+	Unfinished bool `json:"unfinished,omitempty"`
 }
 
 // Adoption builds the Adoption for a sell that the venue lists. It returns nil unless the sell has

@@ -41,6 +41,8 @@ func TestSaleInTheAppIsBooked(t *testing.T) {
 	// After the crash, the search for a fallback exit leaves no room for the list.
 	expectBookedAppSale(t, "kraken awt sag flatten foreign; appsale=down/2s/99/4s; risk.stopLossBps=1000; "+
 		"tick.interval=15s")
+	// The price falls by a fifth before the conversion is booked.
+	expectBookedAppSale(t, "kraken p sag none; appsale=resting/0s/50/4s/convert; risk.stopLossBps=1900")
 }
 
 func TestExitAtTheRateLimitSparesTheOwnersCoins(t *testing.T) {
@@ -146,4 +148,26 @@ func TestWatchAfterACancelDelaysNoExit(t *testing.T) {
 			})
 		}
 	}
+}
+
+// The balances show the first fill of the owner's limit order as a conversion. The list later has the whole order.
+func TestOrderThatFillsInPartsIsBookedOnce(t *testing.T) {
+	trial := must(parseTrial(withInitFile("kraken KCS stay none foreign;")))
+	playTrial(t, trial, traceOutput(), func(w *swarmWorld) {
+		w.timeUntil(w.stopIsOpen)
+		w.stepFor(time.Minute)
+		w.exchange.cancelStops()
+		price := w.price
+		w.depth = fixed.MustParse("0.04")
+		w.publish()
+		w.exchange.(app).sellManually(2*w.depth, inCents(scale(price, -10)))
+		for _, bps := range []int64{-50, 0} { // The second half fills when the price returns.
+			w.price = inCents(scale(price, bps))
+			w.publish()
+			w.stepFor(time.Minute)
+			if want, got := w.exchange.books().coins, must(replayed(w.ledgerDir())).Position.Qty; got != want {
+				t.Errorf("at %d bps: want a position of %s, got %s", bps, want, got)
+			}
+		}
+	})
 }

@@ -57,3 +57,28 @@ func (s *swarmWorld) splitCoin(coins, price fixed.Value) {
 	s.price = inCents(s.price / price)
 	s.stepFor(2 * time.Minute)
 }
+
+// The price has halved above a wide stop, and the owner doubles the account's coins.
+func TestCoinsThatTheOwnerAddsInACrashAreNoSplit(t *testing.T) {
+	for name, add := range map[string]func(w *swarmWorld, qty fixed.Value){
+		"a deposit": func(w *swarmWorld, qty fixed.Value) { w.exchange.(app).transfer(w.giveOwner(qty), qty) },
+		"a buy after a cancel": func(w *swarmWorld, qty fixed.Value) {
+			w.exchange.cancelStops()
+			w.exchange.(app).buyManually(qty)
+		},
+	} {
+		line := withInitFile("kraken KCS stay none;") +
+			"; tick.interval=5s; risk.stopLossBps=6000; risk.maxDrawdownBps=9000"
+		playTrial(t, must(parseTrial(line)), traceOutput(), func(w *swarmWorld) {
+			w.timeUntil(w.stopIsOpen)
+			w.price = inCents(w.price / 2)
+			w.stepFor(time.Minute)
+			held := w.exchange.books().coins
+			add(w, held)
+			w.stepFor(time.Minute)
+			if got := must(replayed(w.ledgerDir())).Position.Qty; got != held || !w.stopIsOpen() {
+				t.Errorf("%s: want a position of %s with its stop, got %s", name, held, got)
+			}
+		})
+	}
+}
