@@ -192,7 +192,7 @@ func TestCheckShowsTheHaltOfARunningDaemonLong(t *testing.T) {
 	t.Cleanup(func() { _ = daemon.Wait() }) // the end of the test kills it
 	waitFor(t, "the agent's stop", func() bool { return account.stops() == 1 })
 	exited(t, taud(t, "halt", "--agent", "test", "--admitted", "--config", filepath.Join(n.dir, "agent.yaml")))
-	waitFor(t, "the halt", func() bool { return strings.Contains(n.get("/test/statusz"), "HaltOrdered") })
+	waitFor(t, "the halt", func() bool { return strings.Contains(n.get("/test/readyz"), "HaltOrdered") })
 	n.check(exitWrong, "failed start HaltOrdered")
 }
 
