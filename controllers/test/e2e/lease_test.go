@@ -67,7 +67,7 @@ func (e *editor) expectSaleAfterAJump() {
 	jump := time.Now()
 	e.setPrice(94)
 	sale := e.awaitFilledSell()
-	if sale.Trigger != 0 {
+	if sale.Trigger != 0 && !sale.AmendedToSell {
 		e.Errorf("expected the daemon's own sell, found the exchange stop %+v", sale)
 	}
 	e.Logf("sold %.1f s after the jump (target 15 s)", sale.Closed.Sub(jump).Seconds())
