@@ -230,6 +230,7 @@ func (e *evidence) read(dir string) error {
 		return err
 	}
 	var current string
+	bookings := map[string]int{}
 	for record, err := range ledger.Scan(dir, 0) {
 		if err != nil {
 			return err
@@ -253,7 +254,10 @@ func (e *evidence) read(dir string) error {
 			if err := json.Unmarshal(record.Body(), &out); err != nil {
 				return err
 			}
-			e.outcomes[id] = out
+			if len(out.Fills) > 0 {
+				bookings[out.ID]++
+				e.outcomes[fmt.Sprint(out.ID, " ", bookings[out.ID])] = out
+			}
 			if out.Side == core.Buy && out.NotSent {
 				e.withheld = append(e.withheld, at)
 			}

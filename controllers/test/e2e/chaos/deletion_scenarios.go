@@ -39,7 +39,7 @@ func sellsAfterAJump(a *agent, ctx context.Context) error {
 	for _, disk := range a.disks(ctx) {
 		_ = e.read(liveLedger(disk)) // Its end may be half written, and only its boot records count here.
 	}
-	if len(e.boots) == 0 || len(e.stopFills) > 0 {
+	if len(e.boots) == 0 || slices.ContainsFunc(e.stopFills, func(f stopFill) bool { return !f.changed }) {
 		return fmt.Errorf("expected a daemon's own sale, found the boots %v and the stop fills %v",
 			e.boots, e.stopFills)
 	}

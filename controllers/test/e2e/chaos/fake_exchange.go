@@ -45,6 +45,8 @@ type order struct {
 	accepted bool
 	held     fixed.Value // the agent's coins afterwards, without the foreign ones
 	stops    int         // the stop orders that rest afterwards
+	// soldByChange is true for an amend that has sold coins.
+	soldByChange bool
 }
 
 // account is the market as one agent sees it. It has ports of its own, so that the exchange can go
@@ -54,6 +56,8 @@ type account struct {
 	service string // URL of the price sources and of a strategy
 
 	delay atomic.Int64 // of each request on its way to the exchange, in nanoseconds
+	// slowChange is set once an amend has been on that way.
+	slowChange atomic.Bool
 
 	mu       sync.Mutex
 	exchange *krakentest.Server
@@ -107,7 +111,12 @@ func (a *account) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		return // the caller is gone
 	}
-	time.Sleep(time.Duration(a.delay.Load()))
+	delay := time.Duration(a.delay.Load())
+	isChange := strings.HasSuffix(r.URL.Path, "/AmendOrder")
+	if isChange && delay > 0 {
+		a.slowChange.Store(true)
+	}
+	time.Sleep(delay)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.away {
@@ -117,6 +126,7 @@ func (a *account) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.moveBook(arrived)
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	answer := httptest.NewRecorder()
+	before := a.held()
 	a.exchange.ServeHTTP(answer, r)
 	if strings.HasPrefix(r.URL.Path, "/0/private/") {
 		a.lastCall = arrived
@@ -128,6 +138,7 @@ func (a *account) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		o.side = form.Get("type")
 		o.accepted = strings.Contains(answer.Body.String(), `"txid"`)
 	}
+	o.soldByChange = isChange && a.held() < before
 	a.note(o)
 	maps.Copy(w.Header(), answer.Header())
 	w.WriteHeader(answer.Code)
@@ -169,7 +180,7 @@ func (a *account) evidence() evidence {
 	e.orders, _ = a.received()
 	for _, o := range a.exchange.Orders() {
 		if o.Trigger > 0 && o.Executed > 0 {
-			e.stopFills = append(e.stopFills, stopFill{o.ClientID, o.Executed})
+			e.stopFills = append(e.stopFills, stopFill{o.ClientID, o.Executed, o.AmendedToSell})
 		}
 	}
 	return e

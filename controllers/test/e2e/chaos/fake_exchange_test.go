@@ -44,7 +44,7 @@ func TestAccountRecordsWhatTheJudgeNeeds(t *testing.T) {
 		{id: sell, side: "sell", accepted: true, held: -positionLimit},
 	}
 	if !slices.Equal(e.orders, want) || e.oversold != positionLimit ||
-		!slices.Equal(e.stopFills, []stopFill{{stop, positionLimit}}) {
+		!slices.Equal(e.stopFills, []stopFill{{stop, positionLimit, false}}) {
 		t.Errorf("expected %+v, the stop's fill and 2 oversold, found %+v", want, e)
 	}
 }

@@ -346,12 +346,10 @@ func slowGap(delay time.Duration) action {
 	}
 }
 
-// beginSlowSale lets the price crash at a slow exchange, and returns once the agent has cancelled its stop.
+// beginSlowSale lets the price crash at a slow exchange, and returns while the agent's sale is on its way.
 func beginSlowSale(delay time.Duration) action {
 	return all(slowGap(delay), func(a *agent, ctx context.Context) error {
-		return wait(ctx, 2*time.Minute, "the cancel of the stop", func() bool {
-			return len(a.account.exchange.Stops()) == 0
-		})
+		return wait(ctx, 2*time.Minute, "a change of the stop", a.account.slowChange.Load)
 	})
 }
 

@@ -38,7 +38,8 @@ type evidence struct {
 	// withheld holds the times of the buys that a daemon has decided on, and not submitted.
 	withheld []time.Time
 	sender   map[string]string // the boot that an order's ID belongs to
-	// outcomes are keyed by their record's hash, so that copies of a ledger count once.
+	// outcomes are those with fills. They are keyed by their order and their rank in a ledger, so that a fill
+	// counts once if each of several ledgers has it once.
 	outcomes  map[string]core.Outcome
 	stopFills []stopFill
 	oversold  fixed.Value // of the foreign coins
@@ -48,6 +49,8 @@ type evidence struct {
 type stopFill struct {
 	id  string
 	qty fixed.Value
+	// changed is true if a daemon has changed the order into the sale.
+	changed bool
 }
 
 // ending is how a round must end.
@@ -101,11 +104,15 @@ func judge(e evidence, t times, end ending) (v verdict) {
 		if left = o.held <= 0 && o.stops > 0; left && !was {
 			v.stopsLeft++
 		}
-		if o.id == "" {
+		if o.id == "" && !o.soldByChange {
 			continue
 		}
 		if (end == keeps || end == books) && !o.at.Before(t.fault) {
 			v.needless++
+		}
+		v.due = v.due || t.duringFault(o.at)
+		if o.soldByChange { // Its ID is the stop's, which an earlier daemon may have placed.
+			continue
 		}
 		sender, known := e.sender[o.id]
 		switch newest := newestBoot(e.boots, o.at); {
@@ -120,7 +127,6 @@ func judge(e evidence, t times, end ending) (v verdict) {
 		if seen[o.id] = true; o.accepted && o.held > positionLimit {
 			v.tooBig++
 		}
-		v.due = v.due || t.duringFault(o.at)
 	}
 	// A daemon that can't reach the API server withholds its buys.
 	v.due = v.due || slices.ContainsFunc(e.withheld, t.duringFault)

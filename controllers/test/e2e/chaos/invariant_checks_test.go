@@ -32,7 +32,7 @@ func stoppedOut(booked int) evidence {
 	e.orders = append(e.orders[:1],
 		order{at: at(6), id: "stop", side: "sell", accepted: true, held: 2 * fixed.One, stops: 1}, order{at: at(20)})
 	e.sender["stop"] = "first"
-	e.stopFills = []stopFill{{"stop", 2 * fixed.One}}
+	e.stopFills = []stopFill{{id: "stop", qty: 2 * fixed.One}}
 	e.outcomes = map[string]core.Outcome{}
 	for i := range booked {
 		e.outcomes[strconv.Itoa(i)] = core.Outcome{ID: "stop", Fills: []core.Fill{{Qty: 2 * fixed.One}}}

@@ -18,6 +18,8 @@ import (
 
 	"github.com/go-logr/logr"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
 func main() {
@@ -188,12 +190,7 @@ func (g *group) run(ctx context.Context, c *cluster, trials []*trial) error {
 			}
 		}
 		t.end = time.Now()
-		e := t.account.evidence()
-		if err := t.gather(&e); err != nil {
-			return err
-		}
-		t.verdict = judge(e, t.times, t.ends)
-		return nil
+		return t.judge(ctx)
 	})
 	for _, t := range trials {
 		if t.err != nil || t.bad() {
@@ -204,6 +201,22 @@ func (g *group) run(ctx context.Context, c *cluster, trials []*trial) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// judge sets the verdict on what the exchange knows now. The agent trades on, and a rate limit can hold back
+// the status of its latest sale, so the ledgers get some time to book that.
+func (t *trial) judge(ctx context.Context) (err error) {
+	const bookingTime = 20 * time.Second
+	now := t.account.evidence()
+	_ = wait(ctx, bookingTime, "", func() bool { // the verdict says what came in vain
+		e := now
+		e.sender = map[string]string{}
+		e.outcomes = map[string]core.Outcome{}
+		err = t.gather(&e)
+		t.verdict = judge(e, t.times, t.ends)
+		return err == nil && t.verdict.unbooked == 0
+	})
+	return err
 }
 
 // settle waits until a daemon guards the position again, or until a deleted agent has sold. It
