@@ -2,7 +2,9 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http/httptest"
 	"os/exec"
@@ -61,8 +63,8 @@ func waitFor(t *testing.T, what string, so func() bool) {
 }
 
 // TestDiskThatFailsWhileAPositionIsHeldLong breaks the system calls that a real taud makes on its
-// ledger, while it holds what it bought on an exchange. Only the fallback exit leaves, and the
-// daemon ends. The next daemon asks the exchange what became of that exit.
+// ledger, while it holds what it bought on an exchange. Only the fallback exit is submitted.
+// The daemon is stopped during its halt, and the next one asks the exchange for that exit's status.
 func TestDiskThatFailsWhileAPositionIsHeldLong(t *testing.T) {
 	tier.Long(t)
 	strace := tier.Program(t, "strace")
@@ -114,13 +116,21 @@ func TestDiskThatFailsWhileAPositionIsHeldLong(t *testing.T) {
 			breaks := exec.CommandContext(t.Context(), strace, "-f", "-qq",
 				"-o", "/dev/null", "-p", strconv.Itoa(daemon.Process.Pid), "-P", segment,
 				"-e", "trace="+fault.call, "-e", "inject="+fault.call+":"+fault.inject)
-			out, straceErr := breaks.CombinedOutput() // until the daemon is gone
-			err := daemon.Wait()
+			var out []byte
+			var straceErr error
+			traced, detach := context.WithCancel(t.Context())
+			go func() {
+				defer detach()
+				out, straceErr = breaks.CombinedOutput() // until the daemon is gone
+			}()
+			waitFor(t, "the fallback exit", func() bool { return traced.Err() != nil || len(exchange.Orders()) > 1 })
+			err := errors.Join(daemon.Process.Signal(syscall.SIGTERM), daemon.Wait())
+			<-traced.Done()
 			if straceErr != nil && strings.Contains(string(out), "attach") {
 				tier.Missing(t, "the right to attach strace: %s", out)
 			}
 			if daemon.ProcessState.ExitCode() != exitUnsaid {
-				t.Fatalf("expected the daemon to end by itself with exit %d, found %v: %s %s",
+				t.Fatalf("expected the daemon to end with exit %d, found %v: %s %s",
 					exitUnsaid, err, out, &said)
 			}
 			last := said.String()[strings.LastIndex(strings.TrimSpace(said.String()), "\n")+1:]

@@ -102,7 +102,7 @@ func (h *holder) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	case strings.HasSuffix(path, "Ticker") || name == "coinbase" || name == "bitstamp":
 		h.feeds[name].ServeHTTP(rw, r)
 	default:
-		if _, s := classify(r, body); s != nil && s.side == core.Sell && !s.stop && len(h.sells) == 0 {
+		if _, s := classify(r, body); s != nil && s.side == core.Sell && (!s.stop || s.change) && len(h.sells) == 0 {
 			h.sells <- arrived
 		}
 		h.exchange.ServeHTTP(rw, r)

@@ -85,7 +85,7 @@ func TestResumeCountsTheLossOfUnrecordedTrades(t *testing.T) {
 	for i, c := range []unrecordedCase{
 		{name: "a lost folder", trades: loss, countsInAll: true, countsInDay: true},
 		{name: "an old copy", trades: loss + loss, oldCopy: true, countsInAll: true, countsInDay: true},
-		{name: "a new budget", trades: loss, resume: controlcmd.NewBudget},
+		{name: "a new budget", trades: loss, resume: controlcmd.WithNewBudget("")},
 		{name: "an open position", trades: buy + "fall=200 wait=20s", countsInAll: true, countsInDay: true},
 		{name: "a loss of two days ago", trades: loss + "dead=48h wait=1m", countsInAll: true},
 		{name: "a gain", trades: buy + "rise=500 wait=15s want=flat wait=8m"},

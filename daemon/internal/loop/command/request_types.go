@@ -30,8 +30,8 @@ const (
 type Request struct {
 	Control controlcmd.Name `json:"verb,omitempty"`
 	// Argument is the reason for a halt, or the comma-separated incidents that a resume ends. A resume
-	// without one ends the current pause, flatten or halt, and no quarantine. It may also have
-	// controlcmd.NewBudget. For a reduce, it is a controlcmd.Reduction, and for a keep-coins a
+	// without one ends the current pause, flatten or halt, and no quarantine. See also
+	// controlcmd.WithNewBudget. For a reduce, it is a controlcmd.Reduction, and for a keep-coins a
 	// controlcmd.Position. A flatten may have controlcmd.UnlessHalted.
 	Argument string `json:"argument,omitempty"`
 	// Serial is set if the same control command was also sent as an annotation, and is that annotation's
