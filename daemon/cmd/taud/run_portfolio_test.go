@@ -81,7 +81,7 @@ func TestCommandsAndPortsServeAllAgentsOfAFileLong(t *testing.T) {
 		{"GET", ports.Listen + "/eth/unread-responses", locked},
 		{"GET", ports.Listen + "/statusz?" + secret, `"agents"`},
 		{"GET", ports.Listen + "/eth/events?" + secret, "data: {"},
-		{"POST", ports.Listen + "/eth/control?" + secret, "your link is missing"},
+		{"POST", ports.Listen + "/eth/control?" + secret, "Your link is missing"},
 		{"GET", ports.Listen + "/eth/livez", "ok"},
 		{"POST", ports.InboxListen + "/eth/" + token, `"tick"`},
 		{"POST", ports.InboxListen + "/btc", "invalid token"},
