@@ -283,7 +283,7 @@ func lostFolderKeepsPositionStopAndPause(a *archivedAgent) {
 	a.sell()
 	a.flat.Store(false)
 	a.awaitTicks(3)
-	a.expectOrders(3)
+	a.expectOrders(2) // The stop has become the sale.
 	if _, why, _ := runCLI(a.T, "why", "--ledger", ledgerOf(a.T, dir)); !strings.Contains(why, "one-a-day") {
 		a.Errorf("expected the rule to block the buy, found %q", why)
 	}
@@ -327,7 +327,7 @@ func secondDaemonSupersedesTheFirst(a *archivedAgent) {
 	daemon = a.start(first)
 	waitFor(a.T, "its halt after a restart", func() bool { return strings.Contains(logOf(first), halt) })
 	_ = daemon.Wait() // it has halted
-	a.expectOrders(3)
+	a.expectOrders(2) // The stop has become the sale.
 }
 
 // oneOfTwoNewDaemonsBuys starts two daemons on an empty archive. Both wait for the store, and then
