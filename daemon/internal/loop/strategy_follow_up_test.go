@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -36,8 +37,8 @@ type punctualFeed struct {
 	down func() bool
 	// failure is the error of its requests while it is down, or nil if the candle is only late.
 	failure error
-	// lag is how long after its close a candle is served.
-	lag time.Duration
+	// lag is how long after its close a candle is served, in nanoseconds.
+	lag atomic.Int64
 }
 
 func (f *punctualFeed) Failure() error {
@@ -48,7 +49,7 @@ func (f *punctualFeed) Failure() error {
 }
 
 func (f *punctualFeed) newest() int64 {
-	return time.Now().Add(-f.lag).Truncate(f.interval).Add(-f.interval).UnixMilli()
+	return time.Now().Add(-time.Duration(f.lag.Load())).Truncate(f.interval).Add(-f.interval).UnixMilli()
 }
 
 func (f *punctualFeed) Ready() bool            { return f.newest() > f.last && !f.down() }
@@ -281,7 +282,8 @@ func (r *scriptedRun) set(name, value string) {
 	case "price":
 		r.price = value
 	case "lag":
-		r.feed.lag, _ = time.ParseDuration(value)
+		lag, _ := time.ParseDuration(value)
+		r.feed.lag.Store(int64(lag))
 	case "candles":
 		r.noCandles = value != "up"
 		if value == "failing" {
