@@ -172,6 +172,9 @@ func (d *daemon) logUnfinished(l *loop.Loop) {
 // pod it returns the halt at once as an error, unless the halt is retried.
 func (d *daemon) halt(ctx context.Context, l *loop.Loop, halt *loop.HaltError) error {
 	h := d.halted(ctx, l, halt)
+	if l.WatchesWithoutLedger() {
+		defer func() { d.loweredStop = l.Executor.LoweredStop }()
+	}
 	if h.Report.Retrying {
 		d.retried = h.Report
 	}

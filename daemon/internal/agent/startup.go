@@ -89,6 +89,8 @@ type daemon struct {
 	// retried is the report of a halt that is retried by reopening the ledger. Run passes it to the
 	// next run. It is zero if the run ended in any other way.
 	retried v1alpha1.Report
+	// loweredStop is loop.Deps.LoweredStop. It is passed from each run to the next.
+	loweredStop string
 	// provisional is set until a restored ledger has taken over: see the method restoring.
 	provisional atomic.Bool
 }
@@ -124,6 +126,7 @@ type Options struct {
 func Run(ctx context.Context, o Options) error {
 	var retried v1alpha1.Report
 	var refusal sourceRefusal
+	var loweredStop string
 	o.Lease = keepLeaseClient(o.Lease)
 	logQueue := o.Host.NewLogQueue()
 	defer logQueue.Close()
@@ -137,6 +140,7 @@ func Run(ctx context.Context, o Options) error {
 		}
 		d.token = o.Token
 		d.manifest = o.Text
+		d.loweredStop = loweredStop
 		d.useEarlierSources(refusal)
 		d.sandboxErr = sandbox.Check()
 		// Start from the report of the halt that is being retried. In a pod, the report on the
@@ -153,6 +157,7 @@ func Run(ctx context.Context, o Options) error {
 			return err
 		}
 		retried = d.retried
+		loweredStop = d.loweredStop
 		refusal = d.refusal.after(err)
 	}
 }
@@ -438,6 +443,7 @@ func (d *daemon) newLoop(ctx context.Context, active settings, riskPolicy riskpo
 		d.closers.addStop(priceRequests, deps.Poller.Stop)
 	}
 	deps.LastTicket = d.lastTicket(reading)
+	deps.LoweredStop = d.loweredStop
 	deps.HasEarlierSources = d.hasEarlierSources()
 	deps.Observers = append(deps.Observers, loop.Observer{Idle: d.noteSources})
 	d.freezeAtLimit(&deps)

@@ -109,6 +109,8 @@ type Deps struct {
 	Pressed <-chan struct{}
 	// LastTicket is the result of replay.LastTicket for an agent on a chain, and otherwise "".
 	LastTicket string
+	// LoweredStop is execution.Executor.LoweredStop of this process's previous loop.
+	LoweredStop string
 	// Unrecorded skips encoding record bodies, for a Ledger that only counts records. It speeds up
 	// parameter searches, whose records are never read.
 	Unrecorded bool
@@ -270,6 +272,7 @@ func New(ctx context.Context, deps Deps, recovered *replay.Replayer) (*Loop, err
 	if err := l.commitBoot(l.Clock.Wall().UnixMilli()); err != nil {
 		return nil, err
 	}
+	l.Executor.LoweredStop = deps.LoweredStop
 	l.Executor.Reconcile(recovered, &deps.Boot)
 	l.Executor.ExpectWallet(deps.LastTicket)
 	if err := deps.Specs.Restore(l.state.Words); err != nil {

@@ -389,7 +389,7 @@ func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id s
 		if c.Policy != nil && c.Policy.KillSwitch != core.KillSwitchOff {
 			w.cluster.recorded = max(w.cluster.recorded, c.Policy.Incident)
 		}
-		if c.Unrecorded && !w.guard.changedUnrecorded {
+		if c.Unrecorded && (w.guard.changedUnrecordedBy == 0 || w.guard.changedUnrecordedBy == w.starts) {
 			w.halts = append(w.halts, &loop.HaltError{Reason: "Unrecorded", Err: errors.New(c.Halt)})
 		}
 	}

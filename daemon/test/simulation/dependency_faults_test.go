@@ -42,7 +42,7 @@ type dependencyFault struct {
 	atTick bool
 	// only selects the cases in which the fault can be noticed. nil selects all.
 	only func(dependencyCase) bool
-	// halts is true if the daemon sells and halts. The user restarts it after the repair.
+	// halts is true if the daemon may sell, and halts until the repair.
 	halts bool
 	// delaysStart is true if a restarted agent is Pending for the two minutes that a start may take.
 	delaysStart bool

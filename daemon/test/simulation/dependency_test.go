@@ -275,7 +275,7 @@ func (r *dependencyRun) breakAndRepair() error {
 			r.logf("THE REPAIR")
 			r.repair()
 		}
-		if at == c.restartAfter || at == c.length && c.fault.halts {
+		if at == c.restartAfter {
 			r.stop()
 		}
 	}

@@ -126,8 +126,9 @@ type guardEvidence struct {
 	guardRemoval
 	// wanted is true if the manifest asks for an exchange stop, and selling if a change has made that the sale.
 	wanted, selling bool
-	// changedUnrecorded is set once the daemon has changed its stop although the disk was broken.
-	changedUnrecorded bool
+	// changedUnrecordedBy counts the starts until a process changed its stop although the disk was broken, or
+	// is 0. A later process can't know that change.
+	changedUnrecordedBy int
 	// hiddenAt is when the exchange last refused every query.
 	hiddenAt time.Time
 	// refusedAt is when the exchange last refused every order, and doubtAt when the ledger last may have lacked one.
@@ -159,7 +160,9 @@ func (w *world) noteGuard(b books, served *submission) {
 	if served != nil && served.change && len(open) > 0 {
 		g.selling = !open[0].stop
 	}
-	g.changedUnrecorded = g.changedUnrecorded || served != nil && served.change && w.during(diskBroken)
+	if served != nil && served.change && w.during(diskBroken) {
+		g.changedUnrecordedBy = w.starts
+	}
 	g.follow(len(open) > 0, unguarded, served != nil)
 	g.selling = g.selling && g.rested
 	w.fail(keepsAnOrder, g.note(unguarded, w.guardException(b)))

@@ -102,6 +102,7 @@ func (e *Executor) LowerStopWithoutLedger(o core.StepObservation) string {
 		return ""
 	}
 	*e.State = next
+	e.LoweredStop = step.Cancel
 	status := e.requestCancel()
 	why := e.applyWithoutLedger(e.State.Open, status)
 	switch exit := e.State.Fallback; {

@@ -221,14 +221,14 @@ func (e *Executor) compareOrders(r *Reply) error {
 		return nil
 	case s.listed:
 	case (s.fromArchive || s.ordinary) && e.stopRests(r):
-		s.conclude()
+		s.conclude(e.LoweredStop)
 		return nil
 	case !r.listed:
 		return nil
 	case r.ordersErr != nil && e.skipsList(r.ordersErr):
 		logging.Warn(e.Log, "the exchange's orders could not be compared with the ledger, so the position is "+
 			"guarded as the ledger has it", "error", oneLine(r.ordersErr.Error()))
-		s.conclude()
+		s.conclude(e.LoweredStop)
 		return nil
 	case r.ordersErr != nil:
 		s.why = r.ordersErr.Error()
@@ -322,7 +322,7 @@ func (e *Executor) adoptNext(r *Reply) error {
 		s.stray = o.ID
 	}
 	if s.lacked == "" || !awaitsStatus {
-		s.conclude()
+		s.conclude(e.LoweredStop)
 	}
 	return nil
 }
@@ -336,9 +336,10 @@ func (c *comparison) showsUnrecordedChange(o *venue.Listed) bool {
 	return o.ID == stop.ID && o.Agent && unchanged && (isSale || o.Trigger > stop.Trigger)
 }
 
-// conclude ends the comparison, or names the order for which the daemon must pause.
-func (s *startupReconciliation) conclude() {
-	if s.stray != "" || s.lacked != "" && !s.fromArchive {
+// conclude ends the comparison, or names the order for which the daemon must pause. It need not for
+// the order lowered.
+func (s *startupReconciliation) conclude(lowered string) {
+	if s.stray != "" || s.lacked != "" && s.lacked != lowered && !s.fromArchive {
 		s.unrecorded = Unrecorded{ID: cmp.Or(s.stray, s.lacked)}
 		return
 	}
