@@ -149,6 +149,15 @@ func TestGuardRegressions(t *testing.T) {
 	}
 }
 
+// Each search for the buy takes three calls, and the balances need a fourth.
+func TestSearchesForALostBuyLeaveACallForTheBalances(t *testing.T) {
+	playScript(t, "kraken 24h stop onelong: slow=order wait=3m", func(w *world) {
+		if open := must(replayed(w.ledgerDir())).Open; open != nil && open.Trigger == 0 {
+			t.Errorf("expected the buy to have ended, found %+v", open)
+		}
+	})
+}
+
 // The stop is gone, and the exchange bids far below the other sources.
 func TestExitLeavesOneOrderAtTheFloorWhileTheBidIsBelowIt(t *testing.T) {
 	for _, venue := range []string{"kraken", "binance"} {
