@@ -120,6 +120,7 @@ func (w *world) runProcess() error {
 	if p.tearsTail {
 		w.tearTail()
 		w.guard.doubtAt = time.Now()
+		w.guard.torn = true
 	}
 	w.applyFate()
 	if p.dead() {
@@ -364,6 +365,7 @@ func (d disk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (led
 	w.observe(kind, body, &decision, id)
 	w.noteRecord(kind, body, decision.Act != nil, receipt.Seq, id)
 	if fault == "diskhang" {
+		w.guard.brokenAt = w.until[diskBroken] // The commit hangs on, even if the script ends all faults.
 		w.sleep(time.Until(w.until[diskBroken]))
 	}
 	if fault != "" || d.dead() {
@@ -376,6 +378,10 @@ func (d disk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (led
 func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id string) {
 	if w.trace != nil {
 		w.logf("record %s", summary(kind, body))
+	}
+	w.guard.torn = w.guard.torn && kind != ledger.KindSnapshot
+	if kind == ledger.KindBoot && w.guard.torn {
+		w.guard.doubtAt = time.Now()
 	}
 	if kind == ledger.KindTick {
 		w.noteCauses(w.exchange.books())

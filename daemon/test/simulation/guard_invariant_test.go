@@ -18,6 +18,8 @@ const (
 	longestUnguarded = 3 * time.Second
 	// startTime is how much longer they may lack one after a start.
 	startTime = 2 * time.Second
+	// reopenTime is for how long a daemon stays halted after the repair of its disk.
+	reopenTime = 12 * time.Second
 	// refusalTail is for how long an exchange that has refused every request still counts as refusing. A client
 	// must pause after a rate limit, and failed calls count towards Kraken's.
 	refusalTail = 12 * time.Second
@@ -129,10 +131,12 @@ type guardEvidence struct {
 	// changedUnrecordedBy counts the starts until a process changed its stop although the disk was broken, or
 	// is 0. A later process can't know that change.
 	changedUnrecordedBy int
-	// hiddenAt is when the exchange last refused every query.
-	hiddenAt time.Time
+	// hiddenAt is when the exchange last refused every query, and brokenAt when the disk was last broken.
+	hiddenAt, brokenAt time.Time
 	// refusedAt is when the exchange last refused every order, and doubtAt when the ledger last may have lacked one.
 	refusedAt, doubtAt time.Time
+	// torn is true from a torn record until the next snapshot. Each start in that time doubts the ledger.
+	torn bool
 	// lag is how far the exchange's lists are behind. misreports is set if a test falsifies its responses.
 	lag        time.Duration
 	misreports bool
@@ -182,7 +186,10 @@ func (w *world) guardException(b books) guardException {
 	if w.during(noQueries) || w.during(busy("query")) {
 		g.hiddenAt = time.Now()
 	}
-	halted := w.halted || w.cluster.commands.Halt != "" || w.during(diskBroken)
+	if w.during(diskBroken) && g.brokenAt.Before(time.Now()) {
+		g.brokenAt = time.Now()
+	}
+	halted := w.halted || w.cluster.commands.Halt != "" || time.Since(g.brokenAt) < reopenTime
 	slow := w.delays.longest(privateCalls, publicCalls, priceSources, handshakes, diskWrites, apiServer) > 0
 	switch {
 	case p == nil || p.dead() || halted || w.lacksLease() || time.Since(p.started) <= startTime:

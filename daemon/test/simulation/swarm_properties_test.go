@@ -112,6 +112,9 @@ func (s *swarmWorld) saleTime() time.Duration {
 	if s.testimony.anyFalse {
 		d += tieTime
 	}
+	if s.venue == "paper" { // The sale may have to wait for the buy or the stop.
+		d += 2 * s.spec.Venue.Paper.Latency.Value()
+	}
 	return d + s.delays.allowance()
 }
 
