@@ -142,6 +142,14 @@ func TestSaleWaitsForAChangeUntilThePriceHasPassedTheLimit(t *testing.T) {
 	}
 }
 
+func TestConfirmedSaleIsPendingWhileItsStatusIsUnknown(t *testing.T) {
+	instant(t, "the query fails", func(x *exchange) {
+		stop := selling(x.rest(), "1950")
+		x.fails["Find"] = unclear
+		x.equal("new terms", &stop.Next, x.cancel(stop, core.Pending).Changed)
+	})
+}
+
 func TestSaleByAChangeIsBookedOnce(t *testing.T) {
 	for name, c := range map[string]struct {
 		changes script
