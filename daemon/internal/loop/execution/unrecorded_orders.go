@@ -336,8 +336,8 @@ func (c *comparison) showsUnrecordedChange(o *venue.Listed) bool {
 	return o.ID == stop.ID && o.Agent && unchanged && (isSale || o.Trigger > stop.Trigger)
 }
 
-// conclude ends the comparison, or names the order for which the daemon must pause. It need not for
-// the order lowered.
+// conclude ends the comparison, or names the order for which the daemon must pause. lowered is
+// Executor.LoweredStop, whose unrecorded change causes no pause.
 func (s *startupReconciliation) conclude(lowered string) {
 	if s.stray != "" || s.lacked != "" && s.lacked != lowered && !s.fromArchive {
 		s.unrecorded = Unrecorded{ID: cmp.Or(s.stray, s.lacked)}
